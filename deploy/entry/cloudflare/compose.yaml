@@ -18,6 +18,7 @@ services:
       ALLOW_PRIVATE: ${ALLOW_PRIVATE:-}
       TTL: ${TTL:-60}
       # With true, visitors connect to Cloudflare, which connects to the hosts. By default, a name keeps its setting.
+      # So does a name that is two or more levels below ZONE.
       PROXIED: ${PROXIED:-}
     secrets: [token]
     x-skein:

@@ -12,7 +12,7 @@ api() {
 }
 
 # Lists the zone, and keeps a line of JSON for each name with the records that serve it:
-# its own, or without any those of the nearest wildcard.
+# its own, or without any those of the nearest wildcard. An obstacle keeps PROXIED=true from the name.
 load_records() {
   listed= page=0 pages=1
   while [ "$page" -lt "$pages" ]; do
@@ -22,16 +22,28 @@ load_records() {
     pages=$(printf %s "$reply" | jq '.result_info.total_pages // 1')
   done
   serving=$(printf %s "$listed" | jq -cs '
+    def listed_in($names): IN($names // "" | split(" ")[]);
+    def depth: [splits("[.]") | select(. != "")] | length;
     (reduce .[] as $record ({}; .[$record.name] += [$record])) as $zone
     | $ARGS.positional | unique[] as $name
     | ($name | ltrimstr("*.") | split(".")) as $parts
     | [range(1; ($parts | length) - 1) | $zone["*." + ($parts[.:] | join("."))] | values] as $wildcards
     | {$name, own: ($zone[$name] // []), serving: ($zone[$name] // $wildcards[0] // [])}
+    # The free certificate covers the zone and one level below it.
+    | (if (env.ZONE // "") != "" and ($name | depth) > (env.ZONE | depth) + 1 then "uncovered"
+       elif $name | listed_in(env.SKEIN_UNROUTED_NAMES) then "unrouted"
+       else null end) as $exception
+    | .obstacle = if env.PROXIED != "true" then null
+        elif $exception then (if any(.own[]; .proxied) then null else $exception end)
+        # "Always Use HTTPS" would send the challenge to a port that has no certificate yet.
+        elif $name | listed_in(env.SKEIN_UNCERTIFIED_NAMES) then "uncertified"
+        else null end
   ' --args $NAMES ${SKEIN_NAMES:-})
   lines=$(printf %s "$serving" | jq -r '
     .name as $name | (.own == []) as $isInherited
     | (.serving[] | select(IN(.type; "A", "AAAA", "CNAME")) | "\($name) \(if $isInherited then "wildcard" else .type end) \(.content)"),
-      (select(env.PLAN and env.PLAN != "" and any(.serving[]; .proxied)) | "\($name) proxied true")')
+      (select(env.PLAN and env.PLAN != "")
+        | (select(any(.serving[]; .proxied)) | "\($name) proxied true"), (.obstacle | values | "\($name) unproxied \(.)"))')
 }
 
 # Prints lines of NAME TYPE VALUE. A value that comes from a wildcard has the type "wildcard".
@@ -47,7 +59,7 @@ batches() {
     | [ .[] | select(IN(.name; $ARGS.positional[]))
       | .name as $name
       | [.own[] | select(IN(.type; "A", "AAAA"))] as $present
-      | (if $proxied == null then any(.serving[]; .proxied) else $proxied end) as $proxied
+      | (if $proxied == null then any(.serving[]; .proxied) else $proxied and .obstacle == null end) as $proxied
       # A proxied record always has the TTL 1, which means automatic.
       | {ttl: (if $proxied then 1 else $ttl end), $proxied} as $settings
       | (($addresses - [$present[].content])[]

@@ -1,9 +1,13 @@
 import type { CommandContext } from "../../cli/command.ts";
-import type { ServiceSpec } from "../../cli/engine-api/service.ts";
+import type { Service, ServiceSpec } from "../../cli/engine-api/service.ts";
 import type { Swarm } from "../../cli/engine-api/swarm.ts";
 import { confirm } from "../../cli/prompts/confirm.ts";
+import { CERTIFICATES_PATH } from "../../features/proxy/cli/cert.ts";
+import { readProxyStatus } from "../../features/proxy/cli/proxy-status.ts";
+import type { CertificateJson } from "../../features/proxy/json/proxy-json.ts";
 import { changeLabels } from "../../features/proxy/cli/proxy-switch.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { unservedNames, unservedVariables } from "../../model/proxy/zone-names.ts";
 
 /** The addresses from which Cloudflare connects to the hosts. Source: cloudflare.com/ips. */
 const RANGES = [
@@ -23,6 +27,21 @@ const UNTRUSTED =
 export function proxiedSetting({ TaskTemplate }: ServiceSpec): boolean | undefined {
   const env = TaskTemplate.ContainerSpec?.Env ?? [];
   return [true, false].find((value) => env.includes(`PROXIED=${value}`));
+}
+
+/** Returns the variables that the leader would give to a job with these names. */
+export async function readUnservedVariables(
+  context: CommandContext,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const { client } = context;
+  const services = (await client.get<Service[]>("/services")).map(({ Spec }) => Spec.Labels);
+  const isEnabled = (await readProxyStatus(context)).State !== "disabled";
+  const certificates = isEnabled ? await client.get<CertificateJson[]>(CERTIFICATES_PATH) : [];
+  const certified = certificates.flatMap(({ ID: id, Names }) => (id === "" ? [] : Names));
+  return Object.entries(unservedVariables(unservedNames(names, services, certified))).map(
+    ([name, words]) => `${name}=${words.join(" ")}`,
+  );
 }
 
 /** Adds Cloudflare's ranges to the trusted proxies. A script gets only a warning, unless it has the flag. */

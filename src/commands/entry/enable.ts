@@ -102,6 +102,8 @@ export const enable = defineCommand({
         `${Name} also applies the list. If you no longer need it, run 'skein service rm ${Name}'.\n`,
       );
     await awaitCertificates(context, names);
+    // A first certificate starts another run, which proxies its name.
+    if (isJob) await awaitJob(context, name);
     // A floating IP serves every route.
     await requestSites(
       context,

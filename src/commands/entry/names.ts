@@ -42,6 +42,8 @@ export const add = defineCommand({
     if (isNew) await changeNames(context, job, (names) => [...new Set([...names, name])]);
     await awaitJob(context, job.Spec.Name ?? "");
     await awaitCertificates(context, [name]);
+    // A first certificate starts another run, which proxies its name.
+    await awaitJob(context, job.Spec.Name ?? "");
     await requestSites(context, [name]);
   },
 });

@@ -3,6 +3,13 @@ import { isPublicAddress } from "../../model/node/public-address.ts";
 export const PRIVATE_LIST =
   "All listed addresses are private. If visitors use public ones, set each node's: skein node update --label-add skein.entry=ADDRESS NODE";
 
+/** By the reason that Cloudflare's recipe prints for a name that it does not proxy. */
+const UNPROXIED: Readonly<Record<string, string>> = {
+  uncertified: "proxied once it has a certificate",
+  uncovered: "not proxied: Cloudflare's free certificate does not cover it",
+  unrouted: "not proxied: it has no route",
+};
+
 export interface RecordPlan {
   readonly lines: readonly string[];
   /** The names to write. An alias keeps its CNAME record. */
@@ -26,7 +33,7 @@ export function refusedText(name: string): string {
 
 /**
  * `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`, and an inherited
- * value `wildcard`. A name keeps its line `proxied` unless `proxied` is given.
+ * value `wildcard`. A name keeps its line `proxied` unless `proxied` is given. A line `unproxied` overrides both.
  */
 export function planRecords(
   printed: string,
@@ -34,11 +41,13 @@ export function planRecords(
   addresses: readonly string[],
   proxied?: boolean,
 ): RecordPlan {
-  const wasProxied = (name: string): boolean =>
-    printed.split("\n").includes(`${name} proxied true`);
-  const isProxied = (name: string): boolean => proxied ?? wasProxied(name);
+  const lines = new Set(printed.split("\n"));
+  const wasProxied = (name: string): boolean => lines.has(`${name} proxied true`);
   const noteOf = (name: string): string => {
-    if (isProxied(name)) return " (proxied)";
+    const [, note] =
+      Object.entries(UNPROXIED).find(([reason]) => lines.has(`${name} unproxied ${reason}`)) ?? [];
+    if (note !== undefined) return ` (${note})`;
+    if (proxied ?? wasProxied(name)) return " (proxied)";
     return wasProxied(name) ? " (no longer proxied)" : "";
   };
   const records = Array.from(

@@ -16,7 +16,7 @@ import { runJob } from "../../features/compose/cli/commands/run.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { isUp } from "../../model/node/condition.ts";
 import { PRIVATE_LIST, isPrivate, planRecords } from "./record-plan.ts";
-import { DECRYPTS, offerTrust, proxiedSetting } from "./cloudflare-proxy.ts";
+import { DECRYPTS, offerTrust, proxiedSetting, readUnservedVariables } from "./cloudflare-proxy.ts";
 
 export const CONSENT_FLAGS = {
   allowPrivate: switchFlag("allow-private", "Let private addresses replace public ones"),
@@ -97,6 +97,7 @@ async function runOnce(
         `SKEIN_ENTRY=${addresses.join(" ")}`,
         `NAMES=${names.join(" ")}`,
         "SKEIN_NAMES=",
+        ...(await readUnservedVariables(context, names)),
         setting,
       ],
     },

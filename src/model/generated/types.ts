@@ -4093,6 +4093,8 @@ export interface EntryNames extends Extensible {
   readonly names: readonly string[];
   readonly allowed: readonly string[];
   readonly formerAddresses: readonly string[];
+  readonly unrouted: readonly string[];
+  readonly uncertified: readonly string[];
 }
 
 /** Creates a EntryNames. Omitted fields are absent or zero. */
@@ -4101,6 +4103,8 @@ export function makeEntryNames(fields: Partial<EntryNames> = {}): EntryNames {
     names: NOTHING,
     allowed: NOTHING,
     formerAddresses: NOTHING,
+    unrouted: NOTHING,
+    uncertified: NOTHING,
     ...fields,
   };
 }

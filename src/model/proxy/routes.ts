@@ -24,6 +24,11 @@ export function routedHosts(services: readonly Service[]): readonly string[] {
   return [...new Set(hosts)].sort();
 }
 
+/** A wildcard stands for exactly one label. Source: RFC 9525, 6.3. */
+export function covers(names: readonly string[], name: string): boolean {
+  return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
+}
+
 /** Returns the name to which one of the service's names redirects. */
 export function redirectOf({ annotations }: ServiceSpec, host: string): string | undefined {
   const all = LABELS.routeRedirect.read(annotations.labels) ?? [];

@@ -1,6 +1,6 @@
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
-import { MAX_ROUTES } from "./routes.ts";
+import { MAX_ROUTES, covers } from "./routes.ts";
 import { isBelow } from "../access/rules/patterns.ts";
 
 /** Leaves room for names whose routes are gone for a while. */
@@ -13,6 +13,14 @@ export interface ZoneNames {
   readonly allowed: readonly string[];
   /** The names that only a deployer has routed. */
   readonly refused: readonly string[];
+}
+
+/** The names that a CDN must not take over yet, or at all. */
+export interface UnservedNames {
+  /** They may lead to a published port, which a CDN would not pass on. */
+  readonly unrouted: readonly string[];
+  /** A CDN that insists on HTTPS would keep the CA's challenge from the proxy. */
+  readonly uncertified: readonly string[];
 }
 
 export function isInZone(name: string, job: Labels | undefined): boolean {
@@ -48,4 +56,25 @@ export function zoneNames(
       (name) => !names.has(name) && !domains.some((each) => isBelow(each, name)),
     ),
   };
+}
+
+/** `certified` are the names of the proxy's certificates. */
+export function unservedNames(
+  names: readonly string[],
+  services: readonly (Labels | undefined)[],
+  certified: readonly string[],
+): UnservedNames {
+  const routed = routedNames(services);
+  const secured = routedNames(services.filter((each) => LABELS.routeHttp.read(each) !== "only"));
+  return {
+    unrouted: names.filter((name) => !covers(routed, name)),
+    uncertified: names.filter((name) => covers(secured, name) && !covers(certified, name)),
+  };
+}
+
+export function unservedVariables({
+  unrouted,
+  uncertified,
+}: UnservedNames): Readonly<Record<string, readonly string[]>> {
+  return { SKEIN_UNROUTED_NAMES: unrouted, SKEIN_UNCERTIFIED_NAMES: uncertified };
 }

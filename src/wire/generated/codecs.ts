@@ -15724,6 +15724,14 @@ export function writeEntryNames(w: Writer, m: model.EntryNames): Writer {
     w.uint32(26);
     w.string(item);
   }
+  for (const item of m.unrouted) {
+    w.uint32(34);
+    w.string(item);
+  }
+  for (const item of m.uncertified) {
+    w.uint32(42);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -15733,6 +15741,8 @@ export function readEntryNames(r: Reader, end: number, depth: number): model.Ent
   let names: model.EntryNames["names"] = rt.NOTHING;
   let allowed: model.EntryNames["allowed"] = rt.NOTHING;
   let formerAddresses: model.EntryNames["formerAddresses"] = rt.NOTHING;
+  let unrouted: model.EntryNames["unrouted"] = rt.NOTHING;
+  let uncertified: model.EntryNames["uncertified"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -15753,6 +15763,16 @@ export function readEntryNames(r: Reader, end: number, depth: number): model.Ent
         (formerAddresses = rt.grown(formerAddresses)).push(r.string());
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (unrouted = rt.grown(unrouted)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (uncertified = rt.grown(uncertified)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -15763,6 +15783,8 @@ export function readEntryNames(r: Reader, end: number, depth: number): model.Ent
     names,
     allowed,
     formerAddresses,
+    unrouted,
+    uncertified,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -22,6 +22,14 @@ export class CloudflareZone {
     this.records = records;
   }
 
+  /** Returns the address records of a name, or else those of the nearest wildcard. */
+  serving(name: string): readonly DnsRecord[] {
+    const labels = name.split(".");
+    const owners = [name, ...labels.map((_, at) => ["*", ...labels.slice(at + 1)].join("."))];
+    const owner = owners.find((each) => this.records.some((record) => record["name"] === each));
+    return this.records.filter((each) => each["name"] === owner && each["type"] === "A");
+  }
+
   readonly api: Api = (method, { pathname, searchParams }, body) => {
     if (pathname === "/zones")
       return [200, { result: searchParams.get("name") === "shop.test" ? [{ id: "z" }] : [] }];

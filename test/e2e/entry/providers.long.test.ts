@@ -1,52 +1,11 @@
 // The providers' APIs are mocks, written from their documentation.
-import { execFile } from "node:child_process";
-import { once } from "node:events";
-import { writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import type { ExecutionContext } from "ava";
 import { planRecords } from "../../../src/commands/entry/record-plan.ts";
-import { temporaryFolder } from "../../node/state-backup/support.ts";
 import { rigTests } from "../rig/guard.ts";
-import { installPackages, onPath } from "../rig/prerequisites.ts";
 import { CloudflareZone, type Api } from "./cloudflare-zone.ts";
+import { runRecipe } from "./recipe.ts";
 
 const rigTest = await rigTests();
-
-/** Runs a recipe's script against `api`. Returns its error output, or "" if it succeeded. */
-async function runRecipe(
-  t: ExecutionContext,
-  script: string,
-  api: Api,
-  variables: Readonly<Record<string, string>>,
-  onOutput?: (stdout: string) => void,
-): Promise<string> {
-  if (!(await onPath("curl")) || !(await onPath("jq"))) await installPackages(["curl", "jq"]);
-  const server = createServer((request, response) => {
-    void text(request).then((body) => {
-      const url = new URL(request.url!, "http://api.invalid");
-      const [status, reply] =
-        request.headers.authorization === "Bearer s3cret"
-          ? api(request.method!, url, JSON.parse(body || "{}") as Record<string, unknown>)
-          : [401, {}];
-      response.writeHead(status).end(JSON.stringify(reply));
-    });
-  }).listen(0, "127.0.0.1");
-  t.teardown(() => void server.close());
-  await once(server, "listening");
-  const TOKEN_FILE = join(temporaryFolder(t), "token");
-  writeFileSync(TOKEN_FILE, "\ufeffs3cret\r\n");
-  const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const env = { PATH: process.env["PATH"], API, TOKEN_FILE, ...variables };
-  return new Promise((resolve) => {
-    execFile("sh", [`deploy/entry/${script}`], { env }, (error, stdout, stderr) => {
-      onOutput?.(stdout);
-      resolve(error ? stderr || error.message : "");
-    });
-  });
-}
 
 function cloudflare(
   t: ExecutionContext,

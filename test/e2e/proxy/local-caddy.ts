@@ -59,8 +59,8 @@ export class LocalCaddy {
         upstream,
         ...each,
       })),
-      certificates: [{ id: "own", hostNames: [HOST], chain, key }],
-      thumbprint: undefined,
+      certificates: [{ id: "own", hostNames: [HOST], chain, key }, ...(site.certificates ?? [])],
+      thumbprint: site.thumbprint,
     }).replaceAll('[{"dial":"replicas:80"}]', JSON.stringify(upstreams));
     const own = { http: 1, https: 2 };
     if (this.waitDirectory !== undefined) config = waitingConfig(config, this.waitDirectory);

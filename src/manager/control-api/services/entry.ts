@@ -7,6 +7,7 @@ import { entryCandidates } from "../../orchestrator/entry/candidates.ts";
 import { unwrittenNames, zoneOf, type EntryJob } from "../../orchestrator/entry/names.ts";
 import { entryStatus } from "../../orchestrator/entry/status.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { certifiedNames } from "../../replicated-store/records/certificate-records.ts";
 import { storedEntryList } from "../../replicated-store/records/entry-records.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -43,7 +44,7 @@ function entryJobs(tx: ReadTx): readonly EntryJob[] {
     .filter(({ spec }) => isEntryJob(spec))
     .map((service) => {
       const history = JOB_HISTORIES.get(tx, service.id);
-      return { service, history, zone: zoneOf(service, history, services) };
+      return { service, history, zone: zoneOf(service, history, services, certifiedNames(tx)) };
     });
 }
 

@@ -23,6 +23,10 @@ import { nextScheduleStep, nextStepMs } from "../../orchestrator/schedules/next-
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import {
+  certifiedNames,
+  changesCertifiedNames,
+} from "../../replicated-store/records/certificate-records.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
@@ -70,7 +74,7 @@ export function schedules({ clock, entryGate }: LoopDeps): Reconciler {
         tasks: tx.tasks.ofService(serviceId),
         nodes: tx.nodes.all(),
         addresses: isEntry ? addressesIn(list) : undefined,
-        zone: isEntry ? zoneOf(service, stored, tx.services.all()) : undefined,
+        zone: isEntry ? zoneOf(service, stored, tx.services.all(), certifiedNames(tx)) : undefined,
         nowMs,
       };
       const { history, run } = nextScheduleStep(view);
@@ -117,7 +121,7 @@ function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
   if (
     ENTRY_LISTS.isChangedBy(change) ||
     WRITER.isChangedBy(change) ||
-    (change.kind === "node" && storedEntryList(tx))
+    ((change.kind === "node" || changesCertifiedNames(change)) && storedEntryList(tx))
   )
     return entryJobIds(tx.services.all());
   const serviceId = JOB_HISTORIES.keyChangedBy(change);

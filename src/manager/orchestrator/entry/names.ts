@@ -5,7 +5,12 @@ import {
   type Service,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { zoneNames, type ZoneNames } from "../../../model/proxy/zone-names.ts";
+import {
+  unservedNames,
+  zoneNames,
+  type UnservedNames,
+  type ZoneNames,
+} from "../../../model/proxy/zone-names.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { lastRun } from "../schedules/runs.ts";
 
@@ -16,18 +21,20 @@ export interface EntryJob {
   readonly service: Service;
   readonly history: JobHistory | undefined;
   /** Undefined for a job without a zone. */
-  readonly zone?: ZoneNames | undefined;
+  readonly zone?: (ZoneNames & UnservedNames) | undefined;
 }
 
 export function zoneOf(
   { spec }: Service,
   history: JobHistory | undefined,
   services: readonly Service[],
-): ZoneNames | undefined {
+  certified: readonly string[],
+): EntryJob["zone"] {
   const { labels } = spec.annotations;
   if (!LABELS.entryZone.isSet(labels)) return undefined;
   const all = services.map((each) => each.spec.annotations.labels);
-  return zoneNames(labels, all, lastRun(history)?.entry?.zone?.allowed ?? []);
+  const zone = zoneNames(labels, all, lastRun(history)?.entry?.zone?.allowed ?? []);
+  return { ...zone, ...unservedNames(zone.names, all, certified) };
 }
 
 /** Returns the names of a run that would start now. */
@@ -36,7 +43,8 @@ export function namesInput({ history, zone }: EntryJob): EntryNames | undefined 
   const last = lastRun(history)?.entry;
   const former = new Set([...(last?.addresses ?? []), ...(last?.zone?.formerAddresses ?? [])]);
   const formerAddresses = [...former].slice(0, MAX_FORMER_ADDRESSES);
-  return { names: zone.names, allowed: zone.allowed, formerAddresses };
+  const { names, allowed, unrouted, uncertified } = zone;
+  return { names, allowed, formerAddresses, unrouted, uncertified };
 }
 
 /** Returns the names that the job is about to write for the first time. A failed run ends the wait too. */

@@ -16,6 +16,7 @@ import { specVersionOf } from "../../../model/labels/early-pull.ts";
 import { isDown } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import { unservedVariables } from "../../../model/proxy/zone-names.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { hasStarted, lastRun, type RunResult } from "../schedules/runs.ts";
 import { isLive, isWanted } from "../task-order.ts";
@@ -116,7 +117,11 @@ export function withEntryVariable(task: Task, run: JobRun | undefined): Task {
   const { addresses, zone } = run.entry;
   const variables = {
     SKEIN_ENTRY: addresses,
-    ...(zone && { SKEIN_NAMES: zone.names, SKEIN_FORMER_ENTRY: zone.formerAddresses }),
+    ...(zone && {
+      SKEIN_NAMES: zone.names,
+      SKEIN_FORMER_ENTRY: zone.formerAddresses,
+      ...unservedVariables(zone),
+    }),
   };
   const env = [
     ...container.env.filter((each) => !Object.hasOwn(variables, each.split("=")[0] ?? "")),
@@ -126,7 +131,8 @@ export function withEntryVariable(task: Task, run: JobRun | undefined): Task {
 }
 
 function hasNames({ entry }: JobRun, { zone }: EntryJob): boolean {
-  return deepEqual(entry?.zone?.names, zone?.names);
+  const lists = ["names", "unrouted", "uncertified"] as const;
+  return lists.every((list) => deepEqual(entry?.zone?.[list], zone?.[list]));
 }
 
 function hasAddresses({ entry }: JobRun, addresses: readonly string[]): boolean {

@@ -11,7 +11,7 @@ import {
 import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isDown } from "../../../model/node/condition.ts";
-import type { ZoneNames } from "../../../model/proxy/zone-names.ts";
+import type { EntryJob } from "../entry/names.ts";
 import { timestampMs, utcText } from "../../../model/time.ts";
 import { isLive, isOfIteration, isUnassigned, isWanted } from "../task-order.ts";
 import { firstUnhandledMs, handledUntilMs, latestTimeMs, withSpan } from "./handled-times.ts";
@@ -32,7 +32,7 @@ export interface ScheduleView {
   readonly nodes: readonly Node[];
   /** The entry addresses, if the job runs when they change. */
   readonly addresses?: readonly string[] | undefined;
-  readonly zone?: ZoneNames | undefined;
+  readonly zone?: EntryJob["zone"];
   /** A whole number. */
   readonly nowMs: number;
 }

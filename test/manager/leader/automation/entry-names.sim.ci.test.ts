@@ -1,7 +1,16 @@
 import test from "ava";
 import { confinedTx } from "../../../../src/manager/access/confined-tx.ts";
 import { namesAwaitingDns } from "../../../../src/manager/control-api/services/entry.ts";
-import { makeAnnotations } from "../../../../src/model/generated/types.ts";
+import {
+  CERTIFICATE_KIND,
+  MANAGED_NAME_KIND,
+} from "../../../../src/manager/replicated-store/records/certificate-records.ts";
+import type { WriteTx } from "../../../../src/manager/store/store.ts";
+import {
+  makeAnnotations,
+  makeManagedName,
+  makeSiteCertificate,
+} from "../../../../src/model/generated/types.ts";
 import { STACK_LABEL } from "../../../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../../../src/model/labels/table.ts";
 import { labelled } from "../../../random-runs/mixed/scene.ts";
@@ -71,4 +80,40 @@ test.serial("entry names: previews share the wildcard of their domain", async (t
     [["*.pr.shop.test"], []],
   ]);
   t.deepEqual(scene.status().jobs[0]?.refusedNames, []);
+});
+
+test.serial("entry names: a first certificate starts a run, and a renewal does not", async (t) => {
+  const scene = await EntryScene.up();
+  const zone = { [LABELS.entryZone.key]: "shop.test", [LABELS.entryNames.key]: "ssh.shop.test" };
+  const write = async (change: (tx: WriteTx) => unknown): Promise<void> => {
+    await scene.sim.finish(scene.store.update(change));
+    await scene.sim.advance(3000);
+  };
+  const route = (name: string, labels: Record<string, string>) =>
+    write((tx) => {
+      const annotations = makeAnnotations({ name, labels });
+      tx.create("service", webService(0, { id: name, spec: { annotations } }));
+    });
+  const issue = (id: string) =>
+    write((tx) => {
+      const current = id === "" ? undefined : makeSiteCertificate({ id, names: ["shop.test"] });
+      MANAGED_NAME_KIND.put(tx, "shop.test", makeManagedName({ name: "shop.test", current }));
+    });
+  await route("web", { [LABELS.route.key]: "shop.test,www.shop.test" });
+  await route("plain", { [LABELS.route.key]: "old.shop.test", [LABELS.routeHttp.key]: "only" });
+  await scene.deploy(labelled(zone)(ENTRY_JOB));
+
+  for (const id of ["", "first", "renewed"]) await issue(id);
+  await write((tx) =>
+    CERTIFICATE_KIND.put(tx, "own", makeSiteCertificate({ names: ["*.shop.test"] })),
+  );
+
+  t.deepEqual(
+    scene.starts.map(({ entry }) => entry?.zone?.uncertified),
+    [["shop.test", "www.shop.test"], ["www.shop.test"], []],
+  );
+  const tasks = scene.store.view((tx) => tx.tasks.ofService(scene.id));
+  const variables = tasks.flatMap(({ spec }) => spec.container?.env ?? []);
+  t.true(variables.includes("SKEIN_UNCERTIFIED_NAMES=www.shop.test"));
+  t.true(variables.includes("SKEIN_UNROUTED_NAMES=ssh.shop.test"));
 });

@@ -1,4 +1,5 @@
 import type { SiteCertificate } from "../../../../model/generated/types.ts";
+import { covers } from "../../../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import { HOUR_MS } from "./failures.ts";
 
@@ -26,13 +27,8 @@ export function issuerFor(name: string, { acme, privateDomains }: IssuerSettings
   return name.startsWith("*.") ? OWN : acme.directoryUrl;
 }
 
-/** A wildcard stands for exactly one label. Source: RFC 9525, 6.3. */
-export function covers({ names }: Pick<SiteCertificate, "names">, name: string): boolean {
-  return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
-}
-
 export function isSupplied(own: readonly SiteCertificate[], name: string): boolean {
-  return own.some((certificate) => covers(certificate, name));
+  return own.some(({ names }) => covers(names, name));
 }
 
 /** Prefers an exact name to a wildcard until its last hour, and then the later expiry. */
@@ -44,6 +40,6 @@ export function ownCertificateFor(
   const exactness = ({ names, notAfterMs }: SiteCertificate): number =>
     Number(names.includes(name) && notAfterMs > nowMs + HOUR_MS);
   return own
-    .filter((certificate) => covers(certificate, name))
+    .filter(({ names }) => covers(names, name))
     .sort((a, b) => exactness(b) - exactness(a) || b.notAfterMs - a.notAfterMs)[0];
 }

@@ -29,7 +29,7 @@ const REMEDIES: Readonly<Record<FailureKind, Remedy>> = {
   elsewhere: {
     state: "resolves elsewhere",
     cause: "the name does not resolve to this cluster",
-    fix: `${POINT_DNS} A CDN or load balancer must pass /.well-known/acme-challenge/ on to port 80.`,
+    fix: `${POINT_DNS} A CDN or load balancer must pass /.well-known/acme-challenge/ on to port 80, which Cloudflare's "Always Use HTTPS" prevents.`,
   },
   connection: {
     state: "port 80 closed",

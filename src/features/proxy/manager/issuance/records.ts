@@ -1,4 +1,8 @@
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
+import {
+  CERTIFICATE_KIND,
+  MANAGED_NAME_KIND,
+} from "../../../../manager/replicated-store/records/certificate-records.ts";
 import { ResourceKind } from "../../../../manager/replicated-store/resources.ts";
 import type { Change, ReadTx, WriteTx } from "../../../../manager/store/store.ts";
 import {
@@ -9,12 +13,7 @@ import {
   type ManagedName,
   type SiteCertificate,
 } from "../../../../model/generated/types.ts";
-import type { Codec } from "../../../../system/rpc.ts";
-import {
-  AcmeAccountCodec,
-  ManagedNameCodec,
-  SiteCertificateCodec,
-} from "../../../../wire/generated/codecs.ts";
+import { AcmeAccountCodec } from "../../../../wire/generated/codecs.ts";
 import { certificateFor, type StoredCertificates } from "../../core/certificates/state.ts";
 
 /** Records that refer to private keys. A key is deleted with the last reference to it. */
@@ -22,12 +21,8 @@ class KeyedRecords<T> {
   readonly #kind: ResourceKind<T>;
   readonly #keyIdsOf: (record: T) => readonly (string | undefined)[];
 
-  constructor(
-    kind: string,
-    codec: Codec<T>,
-    keyIdsOf: (record: T) => readonly (string | undefined)[],
-  ) {
-    this.#kind = new ResourceKind(kind, codec);
+  constructor(kind: ResourceKind<T>, keyIdsOf: (record: T) => readonly (string | undefined)[]) {
+    this.#kind = kind;
     this.#keyIdsOf = keyIdsOf;
   }
 
@@ -60,21 +55,15 @@ const keyIdOf = ({ keySecretId }: { readonly keySecretId: string }): string[] =>
 
 /** By host name. */
 export const MANAGED_NAMES = new KeyedRecords<ManagedName>(
-  "skein.v1.ManagedName",
-  ManagedNameCodec,
+  MANAGED_NAME_KIND,
   ({ current, next, order }) => [current, next, order].map((each) => each?.keySecretId),
 );
 /** The users' certificates by id, and the cluster CA's root under `ROOT_ID`. */
-export const CERTIFICATES = new KeyedRecords<SiteCertificate>(
-  "skein.v1.SiteCertificate",
-  SiteCertificateCodec,
-  keyIdOf,
-);
+export const CERTIFICATES = new KeyedRecords<SiteCertificate>(CERTIFICATE_KIND, keyIdOf);
 export const ROOT_ID = "root";
 /** One record, under `ACCOUNT_ID`. */
 export const ACCOUNTS = new KeyedRecords<AcmeAccount>(
-  "skein.v1.AcmeAccount",
-  AcmeAccountCodec,
+  new ResourceKind("skein.v1.AcmeAccount", AcmeAccountCodec),
   keyIdOf,
 );
 export const ACCOUNT_ID = "account";
