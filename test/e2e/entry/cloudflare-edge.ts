@@ -19,7 +19,7 @@ interface Server {
 }
 
 /**
- * Imitates Cloudflare's proxy for the zone shop.test, after its documentation:
+ * Imitates Cloudflare's proxy, after its documentation:
  *
  * - With "Always Use HTTPS" and Full (strict), a request reaches a host only if that has a valid certificate.
  * - Its own certificate covers the zone and one level below it.
@@ -42,8 +42,9 @@ export class CloudflareEdge {
     zone: CloudflareZone,
     own: Omit<Server, "ca"> & { readonly address: string },
     origin: Server,
+    name = "shop.test",
   ): Promise<CloudflareEdge> {
-    const { chain, key } = await selfSigned(temporaryFolder(t), "DNS:shop.test,DNS:*.shop.test");
+    const { chain, key } = await selfSigned(temporaryFolder(t), `DNS:${name},DNS:*.${name}`);
     const edge = new CloudflareEdge(zone, { ...own, ca: chain }, origin);
     const servers = [
       createServer(({ headers, url = "" }, response) =>

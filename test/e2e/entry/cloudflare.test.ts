@@ -5,7 +5,9 @@ import { selfSigned } from "../../features/proxy/manager/issuance/openssl.ts";
 import { temporaryFolder } from "../../node/state-backup/support.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { caddyProgram } from "../proxy/caddy-image.ts";
+import type { Answer } from "../proxy/client.ts";
 import { LocalCaddy } from "../proxy/local-caddy.ts";
+import { WaitingCaddy } from "../proxy/waiting-caddy.ts";
 import { rigTests } from "../rig/guard.ts";
 import { CloudflareEdge, OWN_PAGE } from "./cloudflare-edge.ts";
 import { CloudflareZone, type DnsRecord } from "./cloudflare-zone.ts";
@@ -37,9 +39,10 @@ async function startEdge(
   t: ExecutionContext,
   zone: CloudflareZone,
   origin: CloudflareEdge["origin"],
+  name?: string,
 ): Promise<CloudflareEdge> {
   const own = { address: ADDRESS, http: await reservePort(), https: await reservePort() };
-  return CloudflareEdge.start(t, zone, own, origin);
+  return CloudflareEdge.start(t, zone, own, origin, name);
 }
 
 /** Runs the job of `entry enable --proxied`, and returns its output. */
@@ -120,4 +123,23 @@ rigTest("cloudflare: the plan names each reason, and the records follow it", asy
     names.map((name) => zone.serving(name)[0]?.["proxied"]),
     Object.values(notes).map((note) => note === "proxied"),
   );
+});
+
+rigTest("cloudflare: the visitor learns that a form may have been saved", async (t) => {
+  const scene = await WaitingCaddy.start(t, { confirms: true });
+  const { host, port, ca } = scene.caddy.target;
+  const zone = new CloudflareZone([proxiedRecord(host)]);
+  const edge = await startEdge(t, zone, { http: 0, https: port!, ca: ca! }, "example.org");
+  const lose = async (answer: Promise<Answer>): Promise<Answer> => {
+    (await scene.nextConfirmation()).end(false);
+    return answer;
+  };
+
+  const proxied = await lose(edge.visit(`https://${host}/`, { body: "order" }));
+  const direct = await lose(scene.send({ body: "order" }));
+
+  t.regex(proxied.text, /may or may not have been saved/);
+  t.deepEqual([proxied.status, direct.status, direct.text], [500, 504, proxied.text]);
+  scene.caddy.respond = (_, response) => response.writeHead(504).end("the application's");
+  t.like(await edge.visit(`https://${host}/`), { status: 504, text: OWN_PAGE });
 });

@@ -51,10 +51,12 @@ const NOT_SENT = plainPage(503, `${AWAY} Nothing was saved: please send it again
 const RELOADS = plainPage(503, `${AWAY} This page reloads by itself.`, {
   Refresh: [RETRY_AFTER_S],
 });
-const UNKNOWN = plainPage(
-  504,
-  "This may or may not have been saved. Please check before you send it again.",
-);
+const MAYBE_SAVED = "This may or may not have been saved. Please check before you send it again.";
+const UNKNOWN: readonly Step[] = [
+  // Cloudflare replaces a 504 with its own page, and the visitor would order again.
+  { match: [{ header: { "Cf-Ray": ["*"] } }], handle: [plainPage(500, MAYBE_SAVED)] },
+  { handle: [plainPage(504, MAYBE_SAVED)] },
+];
 
 /** Precedes the forwarding. A proxy without the rules must not answer for a site with `confirm`. */
 export function waitMark({ serviceId, confirms }: WaitMark): readonly object[] {
@@ -110,7 +112,7 @@ function withWaits(steps: readonly Step[], mark: WaitMark, directory: string): r
   const confirm = [
     { handle: ask("confirm", serviceId, "insist") },
     after("go", { handler: "copy_response" }),
-    { handle: [UNKNOWN] },
+    ...UNKNOWN,
   ];
   const write = subroute(
     READ_SMALL_BODY,
