@@ -31,6 +31,9 @@ const POSTGRES = HAS_CONDA ? "postgres18" : "postgres";
 const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 const STEPS = PAGE.split(/^## /m).filter((section) => /^\d\. /.test(section));
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
+/** Replaces the page's command for Cloudflare, so that a real name server gets the records. */
+const NSUPDATE =
+  "skein entry enable nsupdate --zone example.org --server ns1.example.org --credentials-file ../key.conf";
 /** The default of the recipes. */
 const TTL_S = 30;
 const VOLUME = "skein volume ls --format '{{.Home}} {{.Standby}}'";
@@ -63,7 +66,7 @@ async function replaceInternet(scene: HostsScene) {
   const address = `$(chroot ../bind /usr/bin/dig +short @${laptop.address} ${SITE} | head -n 1)`;
   const adapt = (text: string): string =>
     text
-      .replace("FROM python:3-alpine", `FROM ${tagOf("python")}`)
+      .replace(/^FROM python:.*/m, `FROM ${tagOf("python")}`)
       .replace(/^RUN pip .*/m, "")
       .replace("image: postgres:18", `image: ${tagOf(POSTGRES)}\n    pull_policy: never`)
       .replace(/^skein node add .*/m, (line) => `${line}\nskein swarm update ${defaults.join(" ")}`)
@@ -73,7 +76,8 @@ async function replaceInternet(scene: HostsScene) {
         /^curl/m,
         `curl -sS --noproxy '*' --cacert ../root.pem --resolve ${SITE}:443:${address}`,
       )
-      .replace(/^skein entry enable .*/m, "NODE_EXTRA_CA_CERTS=../root.pem $&")
+      .replace(/^skein entry enable .*/m, `NODE_EXTRA_CA_CERTS=../root.pem ${NSUPDATE}`)
+      .replaceAll(" (proxied once it has a certificate)", "")
       .replace("/var/lib/postgresql", HAS_CONDA ? "$&" : "$&/data")
       .replace("ns1.example.org", laptop.address)
       .replaceAll("shop.example.org", SITE)
