@@ -156,6 +156,12 @@ const RECIPES = {
     files: "usr/sbin/keepalived usr/bin/curl usr/bin/ip",
     config: { Cmd: ["sh"] },
   },
+  cloudflare: {
+    packages: ["curl", "jq"],
+    files: "usr/bin/curl usr/bin/jq",
+    extras: "keepalived",
+    config: { Cmd: ["sh"] },
+  },
   ...APP_RECIPES,
 } satisfies Record<string, Recipe>;
 

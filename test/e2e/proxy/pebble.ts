@@ -92,8 +92,9 @@ export class Pebble {
     await this.#host.exec(["nft", "delete table inet faults"]);
   }
 
-  resolve(name: string, address: string): Promise<void> {
-    return this.#changeDns("/add-a", { host: name, addresses: [address] });
+  async resolve(name: string, address: string): Promise<void> {
+    await this.#changeDns("/clear-a", { host: name });
+    await this.#changeDns("/add-a", { host: name, addresses: [address] });
   }
 
   /** A shell command for Certbot that publishes a DNS challenge. */
