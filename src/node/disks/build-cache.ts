@@ -12,6 +12,8 @@ const MAX_BUILDS = 2000;
 const REPORT_MS = 1000;
 /** To list its cache, an engine before 23.0 measures all volumes. */
 const RETRY_MS = 3_600_000;
+/** Later versions of the API deprecate, and then omit, the list `BuildCache`. */
+const USAGE_VERSION = "1.51";
 const SLOW_CALL = { extraMs: 600_000 };
 
 type CacheDeps = Pick<RemovalDeps, "clock" | "log" | "http" | "isShortOfSpace">;
@@ -67,8 +69,10 @@ export class BuildCache {
   }
 
   async #list(signal: AbortSignal): Promise<readonly CacheRecord[]> {
-    const request = { path: "/system/df?type=build-cache", ...SLOW_CALL };
-    const usage = await this.#deps.http.call(request, signal);
+    const { http } = this.#deps;
+    const version = (await http.supports(USAGE_VERSION)) && { version: USAGE_VERSION };
+    const request = { path: "/system/df?type=build-cache", ...version, ...SLOW_CALL };
+    const usage = await http.call(request, signal);
     return usage
       .at("BuildCache")
       .items()
