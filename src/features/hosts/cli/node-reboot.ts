@@ -29,7 +29,8 @@ import {
 import type { Workload } from "../core/rolling.ts";
 import { findJobs, waitForJobs } from "./await-jobs.ts";
 import { checkEach, waitFor } from "./host-loop.ts";
-import { SSH_FAILED, withShells } from "./host-shell.ts";
+import { withShells } from "./host-shell.ts";
+import { requestReboot, waitForInhibitors } from "./request-reboot.ts";
 import {
   ROLLING_FLAGS,
   UNCHANGED,
@@ -170,6 +171,7 @@ async function holdNode(
 ): Promise<void> {
   const { client, clock } = context;
   if (flags.force !== true) await waitForJobs(context, node, limitMsOf(flags));
+  await waitForInhibitors(context, shell, limitMsOf(flags));
   // Another operator may have begun a reboot.
   await checkHolds(context, [node], []);
   await context.standbys.moveOff(context, node.ID, (text) =>
@@ -206,10 +208,7 @@ async function rebootHost(
   if (cancellation !== undefined)
     refuse(`${shell.name} was not rebooted: ${escapeForTerminal(context.stderr, cancellation)}`);
   shell.say("Rebooting");
-  const { exitCode, stderr } = await shell.attempt("systemctl reboot");
-  // The shutdown may close the connection first.
-  if (exitCode !== 0 && exitCode !== SSH_FAILED && stderr !== "")
-    refuse(`${shell.name}: cannot reboot: ${stderr}${advice}`);
+  await requestReboot(context, shell, wait);
   await waitFor(context, { ...wait, what: shell.name, pauses: LOGIN_PAUSES }, async () => {
     const { stdout, stderr: cause } = await shell.attempt(`cat ${BOOT_ID}`);
     if (stdout === "") return cause.trim();
