@@ -44,7 +44,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkRoutes(tx, spec, old, { allowsMove: true });
   checkRouteSettings(tx, spec, old);
   checkConfirm(spec, old);
-  checkCaddyConfirms(tx.clusters.all()[0], spec);
+  checkCaddyConfirms(tx.clusters.all()[0], spec, old);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkBridges(tx, spec);
   checkTaskCount(tx, spec, old);

@@ -74,15 +74,21 @@ export function checkProxySettings(tx: ReadTx, cluster: Cluster, stored: Cluster
     for (const { spec } of tx.services.all()) checkCaddyConfirms(cluster, spec);
 }
 
-/** An older Caddy would refuse every form. */
+/**
+ * Before 2.11.6, Caddy can mix up the connections of one request's two proxy handlers, and each
+ * confirmed form has two. Source: Caddy's pull request 7859. A service that has the label can still be updated.
+ */
 export function checkCaddyConfirms(
   cluster: Cluster | undefined,
   { annotations }: ServiceSpec,
+  old?: ServiceSpec,
 ): void {
   const image = proxySettings(cluster)?.image;
-  if (!image || hasCaddy(image, "11.0") || !LABELS.confirm.isSet(annotations.labels)) return;
+  const isAdded =
+    LABELS.confirm.isSet(annotations.labels) && !LABELS.confirm.isSet(old?.annotations.labels);
+  if (!image || !isAdded || hasCaddy(image, "11.6")) return;
   precondition(
-    `${LABELS.confirm.key} of ${annotations.name} needs Caddy 2.11 or newer, not ${image}: remove the label, or use "skein proxy enable --image default"`,
+    `${LABELS.confirm.key} of ${annotations.name} needs Caddy 2.11.6 or newer, not ${image}: remove the label, or use "skein proxy enable --image default"`,
   );
 }
 

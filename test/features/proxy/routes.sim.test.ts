@@ -18,6 +18,7 @@ import { ControlService } from "../../../src/wire/generated/services.ts";
 import { withImage, withReplicas, webService } from "../../manager/support/cluster.ts";
 import { RolloutScene, routedSpec } from "./rollout-scene.ts";
 import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
+import { checkSpec } from "../../../src/manager/specs/check-spec.ts";
 import { checkProxySettings } from "../../../src/manager/validation/validate-proxy.ts";
 
 const explain = (scene: RolloutScene, id: string): string =>
@@ -274,11 +275,26 @@ test("confirm: neither the label nor the image may leave it with an older Caddy"
   const readCluster = () => scene.store.view((tx) => tx.clusters.all()[0]!);
   const current = readCluster();
   await scene.set({ "skein.proxy.image": "caddy:2.10-alpine" });
-  const message = /skein.confirm of web needs Caddy 2.11 or newer, not caddy:2.10-alpine/;
+  const message = /skein.confirm of web needs Caddy 2.11.6 or newer, not caddy:2.10-alpine/;
 
   await t.throwsAsync(scene.create(spec), { message });
   await scene.createService(webService(1, { id: "web", spec }));
   t.throws(() => scene.store.view((tx) => checkProxySettings(tx, readCluster(), current)), {
     message,
   });
+});
+
+test("confirm: a new label needs Caddy 2.11.6, and a service that has it can be updated", async (t) => {
+  const scene = await RolloutScene.start();
+  const { spec: plain } = webService(1, { spec: routedSpec("web", "shop.example.org") });
+  const labels = { ...plain.annotations.labels, "skein.confirm": "true", [STACK_LABEL]: "shop" };
+  const spec = { ...plain, annotations: { ...plain.annotations, labels } };
+  const check = (old: typeof plain) => () =>
+    scene.store.view((tx) => checkSpec(tx, "web", spec, webService(1, { id: "web", spec: old })));
+
+  await scene.set({ "skein.proxy.image": "caddy:2.11.4-alpine" });
+  t.throws(check(plain), { message: /needs Caddy 2.11.6 or newer, not caddy:2.11.4-alpine/ });
+  t.notThrows(check(spec));
+  await scene.set({ "skein.proxy.image": "caddy:2.11.6-alpine" });
+  t.notThrows(check(plain));
 });

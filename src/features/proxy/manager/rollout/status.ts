@@ -152,7 +152,7 @@ function problemOf(
   if (route.problem !== undefined) return route.problem;
   const proxies = route.waits?.confirms ? servingTasks(tx, findProxy(tx.services)) : [];
   if (proxies.some(({ status }) => reloadReportOf(status) === undefined))
-    return `A proxy refuses its forms, because confirm needs Caddy 2.11 or newer and skeind 0.6.0. Run "skein proxy enable --image default", or upgrade the nodes.`;
+    return `A proxy refuses its forms, because confirm needs Caddy 2.11.6 or newer and skeind 0.6.0. Run "skein proxy enable --image default", or upgrade the nodes.`;
   if (loaded.length > 0 && !loaded.some((config) => config.hasRoute(route))) {
     return `The proxy cannot load its new configuration. Run "skein explain ${PROXY_NAME}".`;
   }
