@@ -26,10 +26,13 @@ export class StandInEngine implements AsyncDisposable {
   static async open(
     apiVersion: string,
     upgrade: Upgrade = () => undefined,
+    pingHeaders: Readonly<Record<string, string>> = {},
   ): Promise<StandInEngine> {
     const server = createServer((request, response) => {
       if (request.url === "/_ping") {
-        response.writeHead(200, { "Api-Version": apiVersion, "Builder-Version": "2" }).end();
+        response
+          .writeHead(200, { "Api-Version": apiVersion, "Builder-Version": "2", ...pingHeaders })
+          .end();
         return;
       }
       engine.requests.push(request);

@@ -123,17 +123,25 @@ export async function sendLocalImage(context: CommandContext, image: string): Pr
   if (code !== 0) refuse(`"docker image save ${image}" failed`);
 }
 
-/** Warns of the nodes that cannot run an image. `remedy` receives the platforms of all nodes. */
-export async function warnOfOtherPlatforms(
-  { client, stderr }: CommandContext,
-  images: readonly PushedImage[],
-  remedy: (platforms: readonly string[]) => string,
-): Promise<void> {
-  const nodes = (await client.get<Node[]>("/nodes")).flatMap(({ Description: node }) => {
+/** Omits the nodes that have not described themselves yet. */
+export async function nodePlatforms({
+  client,
+}: CommandContext): Promise<readonly Readonly<Record<"name" | "platform", string>>[]> {
+  return (await client.get<Node[]>("/nodes")).flatMap(({ Description: node }) => {
     const { OS = "", Architecture = "" } = node?.Platform ?? {};
     const platform = `${OS}/${goArchitecture(Architecture)}`;
     return OS === "" ? [] : { name: node?.Hostname ?? "", platform };
   });
+}
+
+/** Warns of the nodes that cannot run an image. `remedy` receives the platforms of all nodes. */
+export async function warnOfOtherPlatforms(
+  context: CommandContext,
+  images: readonly PushedImage[],
+  remedy: (platforms: readonly string[]) => string,
+): Promise<void> {
+  const { stderr } = context;
+  const nodes = await nodePlatforms(context);
   for (const { Name, Platforms } of images) {
     const others = nodes.filter(({ platform }) => !Platforms.includes(platform));
     if (others.length === 0 || Platforms.length === 0) continue;

@@ -19,11 +19,24 @@ export interface BuildPlan {
   readonly targets: ReadonlyMap<string, { readonly name: string; readonly service: string }>;
 }
 
+interface BakeTarget {
+  readonly [setting: string]: unknown;
+  readonly platforms: readonly string[] | undefined;
+}
+
+/** The settings that do not come from the project. They do not affect which services share an image. */
+export interface BuildSettings {
+  /** A further tag for each image. */
+  readonly privateTags?: ReadonlyMap<string, string>;
+  /** For the services that name none. Default: the builder's. */
+  readonly platform?: string | undefined;
+}
+
 /**
  * Services with the same image and settings share one target. With different settings, a later
  * service gets the default name, because each build would replace the other's image.
  */
-export function planBuild(project: Project, privateTags?: ReadonlyMap<string, string>): BuildPlan {
+export function planBuild(project: Project, given: BuildSettings = {}): BuildPlan {
   const builds = [...project.model.services].flatMap(([name, { build, image = "", platform }]) =>
     build ? { name, build, image, platform } : [],
   );
@@ -36,8 +49,9 @@ export function planBuild(project: Project, privateTags?: ReadonlyMap<string, st
     const settings = JSON.stringify(definition);
     const isTaken = (targets.get(image)?.settings ?? settings) !== settings;
     const tag = isTaken ? defaultImageName(project.name, name) : image;
-    const tags = [tag, build.tags ?? [], privateTags?.get(tag) ?? []].flat();
-    const output = { output: ["type=docker"], tags };
+    const tags = [tag, build.tags ?? [], given.privateTags?.get(tag) ?? []].flat();
+    const platforms = definition.platforms ?? (given.platform && [given.platform]);
+    const output = { output: ["type=docker"], tags, platforms };
     definitions.push([targetName(name), { ...definition, ...output }]);
     images.set(name, tag);
     if (!targets.has(tag)) targets.set(tag, { name: targetName(name), service: name, settings });
@@ -65,7 +79,7 @@ function bakeTarget(
   build: Build,
   platform: string | undefined,
   env: Record<string, string>,
-): object {
+): BakeTarget {
   const contextOf = (text: string): string => {
     if (text.startsWith(SERVICE_CONTEXT))
       return `target:${targetName(text.slice(SERVICE_CONTEXT.length))}`;

@@ -13,7 +13,7 @@ import { planBuild } from "./bake-file.ts";
 import { startDocker, withDockerHost, type DockerCall } from "../../../images/cli/docker-cli.ts";
 import { inspectOnBuilder } from "../../../images/cli/inspect-image.ts";
 import { buildsOnClient } from "../../../images/cli/own-engine.ts";
-import { withTag } from "../../../images/cli/push-image.ts";
+import { nodePlatforms, withTag } from "../../../images/cli/push-image.ts";
 
 const NO_BUILDER =
   'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
@@ -37,7 +37,7 @@ export async function withBuiltImages<T>(
 ): Promise<T> {
   const privateTags = new Map(images.map((image) => [image, newPrivateTag(image)]));
   if (images.length === 0) return work(privateTags);
-  const plan = planBuild(project, privateTags);
+  const plan = planBuild(project, { privateTags, platform: await clusterPlatform(context) });
   await checkBuildx(
     context,
     project,
@@ -74,6 +74,13 @@ export async function withBuiltImages<T>(
       runOnBuilder({ ...context, interrupt }, call),
     ).catch(() => undefined);
   }
+}
+
+/** A manager's engine has a node's platform anyway. With several platforms, the project must choose. */
+async function clusterPlatform(context: CommandContext): Promise<string | undefined> {
+  if (!(await buildsOnClient(context))) return undefined;
+  const [first, ...others] = new Set((await nodePlatforms(context)).map((each) => each.platform));
+  return others.length === 0 ? first : undefined;
 }
 
 /** Lets the manager tell this build's cache from the user's. Releases up to 0.5.0 lack the route. */
