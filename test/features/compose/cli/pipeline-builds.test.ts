@@ -54,3 +54,22 @@ test("build: a pipeline builds for the nodes' platform, unless they differ or th
     "linux/386",
   ]);
 });
+
+test("build: each service's cache is read from one directory and written to another", async (t) => {
+  const services = {
+    web: { build: { context: ".", cache_from: ["web:cache"] } },
+    db: { build: "db" },
+  };
+  const env = { SKEIN_CACHE_FROM: "restored", SKEIN_CACHE_TO: "/new,cache" };
+
+  const { folder, targets } = await bake(t, services, [], env);
+
+  t.like(targets, {
+    web: {
+      "cache-from": ["web:cache", `type=local,"src=${folder}/restored/web"`],
+      "cache-to": ['type=local,"dest=/new,cache/web",mode=max'],
+    },
+    db: { "cache-from": [`type=local,"src=${folder}/restored/db"`] },
+  });
+  t.notRegex(JSON.stringify((await bake(t, services, [])).targets), /type=local/);
+});

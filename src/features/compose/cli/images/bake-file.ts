@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { SERVICE_CONTEXT, type Build } from "../../core/project/build.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import type { Project } from "../files/read-project.ts";
@@ -22,6 +22,8 @@ export interface BuildPlan {
 interface BakeTarget {
   readonly [setting: string]: unknown;
   readonly platforms: readonly string[] | undefined;
+  readonly "cache-from": readonly string[] | undefined;
+  readonly "cache-to": readonly string[] | undefined;
 }
 
 /** The settings that do not come from the project. They do not affect which services share an image. */
@@ -30,6 +32,9 @@ export interface BuildSettings {
   readonly privateTags?: ReadonlyMap<string, string>;
   /** For the services that name none. Default: the builder's. */
   readonly platform?: string | undefined;
+  /** Absolute paths of the directories from and to which the build cache is copied. */
+  readonly cacheFrom?: string | undefined;
+  readonly cacheTo?: string | undefined;
 }
 
 /**
@@ -51,7 +56,12 @@ export function planBuild(project: Project, given: BuildSettings = {}): BuildPla
     const tag = isTaken ? defaultImageName(project.name, name) : image;
     const tags = [tag, build.tags ?? [], given.privateTags?.get(tag) ?? []].flat();
     const platforms = definition.platforms ?? (given.platform && [given.platform]);
-    const output = { output: ["type=docker"], tags, platforms };
+    const output = {
+      output: ["type=docker"],
+      tags,
+      platforms,
+      ...cachesOf(definition, name, given),
+    };
     definitions.push([targetName(name), { ...definition, ...output }]);
     images.set(name, tag);
     if (!targets.has(tag)) targets.set(tag, { name: targetName(name), service: name, settings });
@@ -66,6 +76,26 @@ export function planBuild(project: Project, given: BuildSettings = {}): BuildPla
     images,
     targets,
   };
+}
+
+/** Each target has a directory of its own, because an export replaces the index of the one before. */
+function cachesOf(target: BakeTarget, service: string, given: BuildSettings): object {
+  const added = (own: readonly string[] | undefined, key: string, folder = "", more = "") =>
+    folder === ""
+      ? own
+      : [
+          ...(own ?? []),
+          `type=local,${csvField(`${key}=${join(folder, targetName(service))}`)}${more}`,
+        ];
+  return {
+    "cache-from": added(target["cache-from"], "src", given.cacheFrom),
+    // Without the earlier stages, their steps would run again after any change in the last one.
+    "cache-to": added(target["cache-to"], "dest", given.cacheTo, ",mode=max"),
+  };
+}
+
+function csvField(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`;
 }
 
 /** A target's name has no dots. Underscores are escaped too, so that names stay distinct. */
@@ -135,12 +165,11 @@ function secretOf(
   env: Record<string, string>,
 ): string {
   const { file, content = "" } = model.buildSecrets.get(source) ?? {};
-  const field = (text: string): string => `"${text.replaceAll('"', '""')}"`;
   if (file !== undefined)
-    return `${field(`id=${id ?? source}`)},type=file,${field(`src=${resolve(folder, file)}`)}`;
+    return `${csvField(`id=${id ?? source}`)},type=file,${csvField(`src=${resolve(folder, file)}`)}`;
   const variable = `SKEIN_BUILD_SECRET_${[...model.buildSecrets.keys()].indexOf(source)}`;
   env[variable] = content;
-  return `${field(`id=${id ?? source}`)},type=env,env=${variable}`;
+  return `${csvField(`id=${id ?? source}`)},type=env,env=${variable}`;
 }
 
 /** Off unless asked for: an attestation contains the time, so each build would restart the service. */

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
 import { must } from "../../../../base/assert.ts";
 import { ignoreNotFound } from "../../../../base/errors.ts";
 import type { ProgramResult } from "../../../../cli/cli-environment.ts";
@@ -37,7 +38,12 @@ export async function withBuiltImages<T>(
 ): Promise<T> {
   const privateTags = new Map(images.map((image) => [image, newPrivateTag(image)]));
   if (images.length === 0) return work(privateTags);
-  const plan = planBuild(project, { privateTags, platform: await clusterPlatform(context) });
+  const plan = planBuild(project, {
+    privateTags,
+    platform: await clusterPlatform(context),
+    cacheFrom: folderIn(context, "SKEIN_CACHE_FROM"),
+    cacheTo: folderIn(context, "SKEIN_CACHE_TO"),
+  });
   await checkBuildx(
     context,
     project,
@@ -74,6 +80,11 @@ export async function withBuiltImages<T>(
       runOnBuilder({ ...context, interrupt }, call),
     ).catch(() => undefined);
   }
+}
+
+function folderIn({ env, folder }: CommandContext, variable: string): string | undefined {
+  const path = env[variable];
+  return path ? resolve(folder, path) : undefined;
 }
 
 /** A manager's engine has a node's platform anyway. With several platforms, the project must choose. */
