@@ -10,6 +10,8 @@ on:
 
 env:
   PROJECT: shop
+  # The `file` of the project's secret, which is not in git.
+  PASSWORD_FILE: ../password.txt
   PREVIEW_DOMAIN: pr.example.org
   SKEIN_HOST: tcp://host1.example.org:2376,tcp://host2.example.org:2376,tcp://host3.example.org:2376
 
@@ -63,8 +65,44 @@ jobs:
           done
           echo "::error::No manager sent skein. Check the token, SKEIN_HOST, the firewalls and 'skein swarm update --token-port'"
           exit 1
-      - uses: actions/checkout@v5
+      - &checkout
+        if: github.event.action != 'closed'
+        uses: actions/checkout@v5
         with: { persist-credentials: false }
+      - &builder
+        if: github.event.action != 'closed'
+        uses: docker/setup-docker-action@v4
+        # Only this image store can export a build cache.
+        with: { daemon-config: '{ "features": { "containerd-snapshotter": true } }' }
+      # Skein builds for the hosts' platform, which may differ from the runner's.
+      - &emulator
+        if: github.event.action != 'closed'
+        uses: docker/setup-qemu-action@v3
+      # Without the last run's cache, unchanged code would get a new image, and restart.
+      - &cache
+        if: github.event.action != 'closed'
+        uses: actions/cache@v4
+        with:
+          path: ${{ runner.temp }}/cache
+          key: build-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: build-
+      - &use-cache
+        if: github.event.action != 'closed'
+        name: Use the build cache
+        run: |
+          # Only the layers of this run are saved, so that the cache does not grow.
+          [[ ! -d $RUNNER_TEMP/cache ]] || mv "$RUNNER_TEMP/cache" "$RUNNER_TEMP/restored"
+          mkdir "$RUNNER_TEMP/cache"
+          echo "SKEIN_CACHE_FROM=$RUNNER_TEMP/restored" >>"$GITHUB_ENV"
+          echo "SKEIN_CACHE_TO=$RUNNER_TEMP/cache" >>"$GITHUB_ENV"
+          # The cache keeps one date for equal layers, which would change the image.
+          echo "SOURCE_DATE_EPOCH=0" >>"$GITHUB_ENV"
+      - name: Write the secret's file
+        env:
+          PASSWORD: ${{ secrets.PASSWORD }}
+        run: &write-secret |
+          # The file ends with one line break, like that of `openssl rand`. Without a value, there is no file.
+          [[ -z $PASSWORD ]] || printf '%s\n' "${PASSWORD%$'\n'}" >"$PASSWORD_FILE"
       - name: Deploy
         run: skein up -p "$PROJECT" --remove-orphans --wait
 
@@ -81,9 +119,16 @@ jobs:
       NUMBER: ${{ github.event.number }}
     steps:
       - *install
+      - *checkout
+      - *builder
+      - *emulator
+      - *cache
+      - *use-cache
       - if: github.event.action != 'closed'
-        uses: actions/checkout@v5
-        with: { persist-credentials: false }
+        name: Write the secret's file
+        env:
+          PASSWORD: ${{ secrets.PREVIEW_PASSWORD }}
+        run: *write-secret
       - if: github.event.action != 'closed'
         name: Deploy the preview
         run: |
