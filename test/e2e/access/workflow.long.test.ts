@@ -3,10 +3,13 @@ import { text } from "node:stream/consumers";
 import type { ExecutionContext } from "ava";
 import { formatToken, parseToken } from "../../../src/model/access/api-token.ts";
 import { installBuildx } from "../images/support.ts";
+import { importImages, tagOf } from "../projects/debian-images.ts";
 import { open } from "../proxy/client.ts";
 import { ProxyScene } from "../proxy/scene.ts";
+import { blockOf } from "../recovery/page.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import type { Host } from "../rig/host.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
@@ -15,7 +18,7 @@ import { runWorkflow, type Run, type RunResult } from "./workflow-runner.ts";
 
 const rigTest = await rigTests();
 
-const PUSH = { event_name: "push" };
+const PUSH = { event_name: "push", event: {} };
 const COMPOSE = `
 services:
   web:
@@ -39,6 +42,19 @@ function commit(page: string): Run["files"] {
 
 function hostsOf(daemons: readonly Daemon[]): string {
   return daemons.map(({ host }) => `tcp://${host.address}:2376`).join();
+}
+
+function startScene(): Promise<ProxyScene> {
+  return ProxyScene.up(3, 3, undefined, "newest");
+}
+
+/** Returns the host outside the cluster. */
+async function prepareRunner(scene: ProxyScene): Promise<Host> {
+  if (!(await onPath("curl"))) await installPackages(["curl"]);
+  const runner = scene.cluster.rig.host(4);
+  await installBuildx(runner);
+  await scene.skein("swarm update --token-port 2376");
+  return runner;
 }
 
 async function powerOff({ rig }: Cluster, daemon: Daemon): Promise<void> {
@@ -75,12 +91,9 @@ async function checkRefusals(
 }
 
 rigTest("workflow: deploys, previews and cleans up while the first manager is off", async (t) => {
-  if (!(await onPath("curl"))) await installPackages(["curl"]);
-  await using scene = await ProxyScene.up(3, 3);
+  await using scene = await startScene();
   const { cluster } = scene;
-  const runner = cluster.daemon(2).host;
-  await installBuildx(runner);
-  await scene.skein("swarm update --token-port 2376");
+  const runner = await prepareRunner(scene);
   const secrets = {
     SKEIN_TOKEN: await scene.skein("token create --stack shop ci"),
     SKEIN_PREVIEW_TOKEN: await scene.skein(
@@ -119,6 +132,65 @@ rigTest("workflow: deploys, previews and cleans up while the first manager is of
   // A job can be run again.
   await pass("preview", pullRequest("closed"));
 });
+
+rigTest(
+  "workflow: deploys the README's project, and a second run on a new builder replaces no container",
+  async (t) => {
+    t.timeout(1_200_000);
+    await using scene = await startScene();
+    const runner = await prepareRunner(scene);
+    await importImages(scene.hosts, ["postgres18"]);
+    const secrets = {
+      SKEIN_TOKEN: await scene.skein("token create --stack shop ci"),
+      PASSWORD: "5ec4e7",
+    };
+    const app = blockOf("docs/start/tutorial.md", "python");
+    // The first step has another result at each execution, and the next two have equal layers.
+    const steps = [
+      "RUN cat /proc/sys/kernel/random/uuid > /built",
+      "WORKDIR /tmp",
+      "WORKDIR /etc",
+      "COPY app.py /",
+    ];
+    // Only the images differ from the README, because the rig has no internet.
+    const files = {
+      Dockerfile: [`FROM ${tagOf("python")}`, ...steps, 'CMD ["python3", "/app.py"]'].join("\n"),
+      "compose.yaml": blockOf("README.md", "yaml").replace("postgres:18", tagOf("postgres18")),
+    };
+    const push = async (source: string): Promise<readonly (readonly string[])[]> => {
+      const { code, output } = await runWorkflow(runner, {
+        github: PUSH,
+        secrets,
+        env: { SKEIN_HOST: hostsOf(scene.cluster.daemons) },
+        files: { ...files, "app.py": source },
+        images: ["python", "postgres18"],
+      });
+      if (code !== 0) throw new Error(`The job has failed:\n${output}`);
+      t.false(output.includes(secrets.PASSWORD));
+      return Promise.all(["shop_web", "shop_db"].map((name) => scene.containers(name)));
+    };
+    const untilShows = (pattern: RegExp): Promise<void> =>
+      until(
+        `the site shows ${pattern}`,
+        async () => pattern.test(await open(scene.target("shop.example.org")).then(text, String)),
+        { withinMs: 120_000, everyMs: 250 },
+      );
+
+    const first = await push(app);
+    await untilShows(/^Visit \d+/);
+    t.deepEqual(
+      first.map(({ length }) => length),
+      [1, 1],
+    );
+    t.deepEqual(await push(app), first);
+    t.deepEqual(await push(app), first, "with the cache that a cached run has saved");
+
+    const [web, db] = await push(app.replace('f"Visit', 'f"Guest'));
+    await untilShows(/^Guest \d+/);
+    t.notDeepEqual(web, first[0]);
+    t.deepEqual(db, first[1]);
+  },
+);
 
 rigTest(
   "token port: follows the managers, and a command outlasts the one that it uses",

@@ -1,6 +1,7 @@
 import type { ProxyStatusJson } from "../../../src/features/proxy/json/proxy-json.ts";
 import { CONFIG_FILE } from "../../../src/model/proxy/reload.ts";
 import type { Host } from "../rig/host.ts";
+import type { EngineName } from "../rig/newer-engine.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { type Daemon, builtIn } from "../skein/daemon.ts";
@@ -26,13 +27,14 @@ export class ProxyScene {
     this.#root = root;
   }
 
-  /** Names resolve to the last node. */
+  /** Names resolve to the last node. `engine` is that of the ACME server's host. */
   static async up(
     nodes: number,
     managers: number,
     installation = builtIn("."),
+    engine: EngineName | "none" = "none",
   ): Promise<ProxyScene> {
-    const hosts = [...Array.from({ length: nodes }, () => ({})), { engine: "none" } as const];
+    const hosts = [...Array.from({ length: nodes }, () => ({})), { engine }];
     const cluster = await Cluster.up({ hosts }, { managers, nodes, installation });
     try {
       const pebble = await Pebble.start(
