@@ -29,3 +29,5 @@ jobs:
       - run: bash -ec "$COMMAND"
         env:
           COMMAND: ${{ inputs.command }}
+          # The proxy's tests use the image that users get.
+          PULL_CADDY: "1"

@@ -18,7 +18,7 @@ const SETTINGS = [
   ...["UNDO_MB", "FAULTS", "APPS"],
   ...["SEED", "SEEDS", "SEEDS_FROM", "IMAGE_SEEDS", "COPY_ROUNDS", "KILL_AFTER", "REBOOTS"],
   ...["SKEIN_REQUESTS", "SKEIN_CYCLES", "SKEIN_HOSTS", "FULL_HTTPS", "FULL_RESTORE", "ALL_SOCKETS"],
-  "UPGRADE_FROM",
+  ...["UPGRADE_FROM", "PULL_CADDY"],
 ];
 
 /** The result and the output of each finished step, in a directory for one state of the source. */

@@ -1,18 +1,23 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { aptGet } from "../rig/apt.ts";
 import { cached } from "../rig/cache.ts";
-import { condaProgram } from "../rig/conda.ts";
+import { VERSIONS, condaProgram } from "../rig/conda.ts";
 import { imageArchive, importArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
-import { run } from "../rig/shell.ts";
+import { installPackages, onPath } from "../rig/prerequisites.ts";
+import { attempt, run } from "../rig/shell.ts";
 
-/** The test image plus Caddy. Without micromamba, `current` is Debian's too. */
+/** The test image plus Caddy. Without micromamba, `current` is Debian's too. With `PULL_CADDY=1`, it is the proxy's default image. */
 export const CADDY_IMAGES = {
   current: "rig.invalid/caddy:current",
   debian: "rig.invalid/caddy:debian",
 } as const;
 export type Release = keyof typeof CADDY_IMAGES;
+
+/** In the official image. */
+const PROGRAM = "usr/bin/caddy";
 
 /** Turns busybox.tar and the program $1 into image.tar. conda-forge's build needs only the loader. */
 const BUILD_SCRIPT = `umask 022
@@ -27,8 +32,16 @@ export async function importCaddy(
   hosts: readonly Pick<Host, "socketPath">[],
   release: Release,
 ): Promise<void> {
+  const pulled = await pulledImage(release);
+  if (pulled) {
+    const load = ["load", "--input", join(pulled, "image.tar")];
+    await Promise.all(
+      hosts.map(({ socketPath }) => run(["docker", "--host", `unix://${socketPath}`, ...load])),
+    );
+    return;
+  }
   const current = release === "current" ? await condaProgram("caddy") : undefined;
-  const name = `caddy-${current ? "current" : "debian"}.tar`;
+  const name = `caddy-${current ? VERSIONS.caddy : "debian"}.tar`;
   const archive = await readFile(await cached(name, (cwd) => build(release, cwd)));
   await Promise.all(
     hosts.map(({ socketPath }) => importArchive(socketPath, CADDY_IMAGES[release], archive)),
@@ -37,11 +50,36 @@ export async function importCaddy(
 
 /** Unpacks the program into `cwd` unless it is cached. Installing Debian's would start a server. */
 export async function caddyProgram(release: Release, cwd: string): Promise<string> {
+  const pulled = await pulledImage(release);
+  if (pulled) return join(pulled, PROGRAM);
   const current = release === "current" ? await condaProgram("caddy") : undefined;
   if (current) return current;
   await aptGet(["download", "caddy"], cwd);
   await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
   return join(cwd, "package/usr/bin/caddy");
+}
+
+/** Only a machine with access to Docker Hub can test the image that users get. */
+async function pulledImage(release: Release): Promise<string | undefined> {
+  if (release !== "current" || process.env["PULL_CADDY"] !== "1") return undefined;
+  const image = LABELS.proxyImage.read({});
+  return cached(image.replace(":", "-"), async (cwd) => {
+    await copyImage(`docker://${image}`, cwd);
+    return ".";
+  });
+}
+
+/** Writes image.tar and its Caddy into `cwd`. `source` has skopeo's syntax. */
+export async function copyImage(source: string, cwd: string): Promise<void> {
+  if (!(await onPath("skopeo"))) await installPackages(["skopeo"]);
+  const target = `docker-archive:image.tar:${CADDY_IMAGES.current}`;
+  await run(["skopeo", "copy", "--retry-times=3", source, target], { cwd, timeoutMs: 600_000 });
+  const manifest = await run(["tar", "-xOf", "image.tar", "manifest.json"], { cwd });
+  const [{ Layers: layers }] = JSON.parse(manifest) as [{ Layers: readonly string[] }];
+  // Most layers lack the program.
+  for (const layer of layers)
+    await attempt(["sh", "-c", `tar -xOf image.tar "$0" | tar -xf - ${PROGRAM}`, layer], { cwd });
+  await run([join(cwd, PROGRAM), "version"]);
 }
 
 async function build(release: Release, cwd: string): Promise<string> {
