@@ -3,23 +3,24 @@ import { join } from "node:path";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { aptGet } from "../rig/apt.ts";
 import { cached } from "../rig/cache.ts";
-import { VERSIONS, condaProgram } from "../rig/conda.ts";
+import { condaProgram } from "../rig/conda.ts";
 import { imageArchive, importArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
+import { downloadDebianPackages } from "../rig/newer-engine.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 import { attempt, run } from "../rig/shell.ts";
 
-/** The test image plus Caddy. Without micromamba, `current` is Debian's too. With `PULL_CADDY=1`, it is the proxy's default image. */
+/** The test image plus Caddy. With `PULL_CADDY=1`, `current` is the proxy's default image. */
 export const CADDY_IMAGES = {
   current: "rig.invalid/caddy:current",
   debian: "rig.invalid/caddy:debian",
 } as const;
 export type Release = keyof typeof CADDY_IMAGES;
 
-/** In the official image. */
+/** In the official image, and in Debian's package. */
 const PROGRAM = "usr/bin/caddy";
 
-/** Turns busybox.tar and the program $1 into image.tar. conda-forge's build needs only the loader. */
+/** Turns busybox.tar and the program $1 into image.tar. */
 const BUILD_SCRIPT = `umask 022
 mkdir root
 tar -xf busybox.tar -C root
@@ -40,8 +41,9 @@ export async function importCaddy(
     );
     return;
   }
-  const current = release === "current" ? await condaProgram("caddy") : undefined;
-  const name = `caddy-${current ? VERSIONS.caddy : "debian"}.tar`;
+  const current = release === "current" ? await newestProgram() : undefined;
+  const [version] = current ? (await run([current, "version"])).split(" ") : ["debian"];
+  const name = `caddy-${version}.tar`;
   const archive = await readFile(await cached(name, (cwd) => build(release, cwd)));
   await Promise.all(
     hosts.map(({ socketPath }) => importArchive(socketPath, CADDY_IMAGES[release], archive)),
@@ -52,11 +54,26 @@ export async function importCaddy(
 export async function caddyProgram(release: Release, cwd: string): Promise<string> {
   const pulled = await pulledImage(release);
   if (pulled) return join(pulled, PROGRAM);
-  const current = release === "current" ? await condaProgram("caddy") : undefined;
+  const current = release === "current" ? await newestProgram() : undefined;
   if (current) return current;
   await aptGet(["download", "caddy"], cwd);
   await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
-  return join(cwd, "package/usr/bin/caddy");
+  return join(cwd, "package", PROGRAM);
+}
+
+let newest: Promise<string | undefined> | undefined;
+
+/** Falls back to conda-forge's, because the package of unstable may be missing or need a newer C library. */
+function newestProgram(): Promise<string | undefined> {
+  const unpack = async (cwd: string): Promise<string> => {
+    await downloadDebianPackages("sid", ["caddy"], cwd);
+    await run([join(cwd, PROGRAM), "version"]);
+    return PROGRAM;
+  };
+  return (newest ??= cached("sid-caddy", unpack).catch((error: unknown) => {
+    console.warn(`Cannot get the newest Caddy, using an older one: ${String(error)}`);
+    return condaProgram("caddy");
+  }));
 }
 
 /** Only a machine with access to Docker Hub can test the image that users get. */

@@ -4,6 +4,8 @@ import { temporaryFolder } from "../../node/state-backup/support.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
 import { CADDY_IMAGES, caddyProgram, copyImage } from "./caddy-image.ts";
+import { echo } from "./client.ts";
+import { LocalCaddy } from "./local-caddy.ts";
 
 const rigTest = await rigTests();
 
@@ -27,5 +29,22 @@ rigTest(
     const manifest = await run(["tar", "-xOf", "image.tar", "manifest.json"], { cwd });
     t.true(manifest.includes(`"RepoTags":["${CADDY_IMAGES.current}"]`));
     t.regex(await readFile(".github/workflows/in-debian.yml", "utf8"), /^ +PULL_CADDY: "1"$/m);
+  },
+);
+
+rigTest(
+  "caddy: the tests' current release drops headers with an underscore, as the default image does",
+  async (t) => {
+    using caddy = new LocalCaddy();
+    const folder = temporaryFolder(t);
+    await caddy.start(await caddyProgram("current", folder), folder);
+
+    const { headers } = await echo({
+      ...caddy.target,
+      path: "/echo",
+      headers: { api_key: "1", "api-id": "2" },
+    });
+
+    t.deepEqual([headers["api_key"], headers["api-id"]], [undefined, "2"]);
   },
 );
