@@ -1,5 +1,4 @@
-#!/usr/bin/env -S node --
-// Without the dashes, Node.js takes a command's --env-file for its own, and empties a pipe.
+// Every launcher runs `node -- skein.js`. Otherwise Node.js takes a command's --env-file for its own, and empties a pipe.
 import { fileURLToPath } from "node:url";
 import { loadScript } from "../src/system/real/cached-script.ts";
 

@@ -40,11 +40,16 @@ const AS_SCRIPT = {
   supported: { "dynamic-import": false },
 } satisfies BuildOptions;
 
+/** A shell passes the dashes that bin/skein.ts explains, because Alpine's `env` lacks `-S`. */
+const BY_SHELL = {
+  banner: { js: `#!/bin/sh\n":" //; exec node -- "$0" "$@"\n${COMMON.banner.js}` },
+} satisfies BuildOptions;
+
 export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
   // One file each: an upgrade replaces the files while the old daemon still runs, and Node.js parses
   // all commands faster than it loads the hundred chunks that one of them would need.
-  const programs = { skeind: {}, watchdog: {}, cli: AS_SCRIPT, skein: {}, "warm-up": {} };
+  const programs = { skeind: {}, watchdog: {}, cli: AS_SCRIPT, skein: BY_SHELL, "warm-up": {} };
   const results = await Promise.all(
     Object.entries(programs).map(([name, options]) => {
       const entryPoints = [{ in: `bin/${name}.ts`, out: `bin/${name}` }];
