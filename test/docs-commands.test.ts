@@ -16,7 +16,7 @@ const COMMAND = new RegExp(
 const GLOBAL_OPTIONS = /^(?: +(?:--tlsverify|(?:-H|--host|-c|--context|--tls\w+) \S+))*/;
 /** The help's list of related commands names them without arguments. */
 const RELATED = /^See also:\n(.+\n)+/gm;
-const SUBSTITUTION = /\$\([^()]*\)/g;
+const SUBSTITUTION = /[$<]\([^()]*\)/g;
 
 /** Returns the arguments of each command in the page's code blocks, except usage lines. */
 function commandsOf(page: string): string[][] {
