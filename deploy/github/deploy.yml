@@ -68,7 +68,8 @@ jobs:
       - &checkout
         if: github.event.action != 'closed'
         uses: actions/checkout@v5
-        with: { persist-credentials: false }
+        # With the history, up warns if this commit is older than the deployed one.
+        with: { persist-credentials: false, fetch-depth: 0 }
       - &builder
         if: github.event.action != 'closed'
         uses: docker/setup-docker-action@v4
