@@ -8,7 +8,7 @@ const CONTENT_TYPE = "text/javascript";
 
 /**
  * Runs as CommonJS and as a module, whichever a `package.json` above the file selects. A shell passes
- * the dashes that bin/skein.ts explains, because `env -S` is missing in Alpine's images.
+ * the dashes that keep `--env-file` from Node.js, because `env -S` is missing in Alpine's images.
  */
 const START = '#!/bin/sh\n":" //; exec node -- "$0" "$@"\n"use strict";\nconst main = ';
 const END = `

@@ -94,7 +94,7 @@ function readFiles(...paths: readonly string[]): Files {
   return new Map(paths.flatMap(list).map((path) => [path, readFileSync(join(ROOT, path))]));
 }
 
-/** bin/skein.ts explains the dashes. */
+/** The dashes keep a command's `--env-file` from Node.js. */
 function launcher(program: string): string {
   return `#!/bin/sh
 script=$(readlink -f -- "$0")
