@@ -45,7 +45,10 @@ rigTest("adoption: without the second file, the printed command keeps the volume
   await folder.run("docker compose -f compose.yaml -f it's.yaml up -d");
   await folder.run("docker exec files-db-1 touch /data/orders");
 
-  t.regex(await followAdvice(folder, "skein up --adopt --yes"), /files keep nothing writable there/);
+  t.regex(
+    await followAdvice(folder, "skein up --adopt --yes"),
+    /files keep nothing writable there/,
+  );
 
   t.is(await folder.run("skein compose exec -T db ls /data"), "orders\n");
   await folder.run("skein down");
