@@ -31,7 +31,9 @@ test.serial("down -v: a pool's data is kept, and the next up starts empty", asyn
 
   const text = await shop.must("admin", "down -v");
 
-  const [, kept] = /volume export (\S+) \| skein volume import --replace shop_db\n/.exec(text)!;
+  const [, kept] = /volume export (\S+) \| skein volume import --node \w+ --replace shop_db\n/.exec(
+    text,
+  )!;
   t.notRegex(text, /data of shop_cache/);
   t.deepEqual(keptData(shop), ["order;"]);
   await deploy(shop, "new");

@@ -9,6 +9,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { forEachItem } from "../../../../cli/exit.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
+import { shellWord } from "../../../../cli/notation/shell-words.ts";
 import { isVolumeInUse } from "../../../../model/status/stored-texts.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../../model/generated/types.ts";
 import { isAmong } from "../../core/project/volume-names.ts";
@@ -66,8 +67,8 @@ async function removeWhenUnused(
   const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
   for (;;) {
     try {
-      for (const { keptAs } of await removeVolume(client, name, query))
-        if (keptAs !== "") writeLines(stderr, keptDataLines(name, keptAs));
+      for (const copy of await removeVolume(client, name, query))
+        if (copy.keptAs !== "") writeLines(stderr, keptDataLines(name, copy));
       return;
     } catch (error) {
       if (!isVolumeInUse(messageOf(error)) || clock.monotonicMs() >= deadlineMs) throw error;
@@ -76,10 +77,11 @@ async function removeWhenUnused(
   }
 }
 
-function keptDataLines(name: string, keptAs: string): readonly string[] {
+/** The import names the former home, because volumes of one service must be on one node that can run it. */
+function keptDataLines(name: string, { keptAs, hostname }: VolumeCopy): readonly string[] {
   return [
     `The data of ${name} is kept for a day, unless its disk fills up.`,
-    `  To get it back, before the next up: skein volume export ${keptAs} | skein volume import --replace ${name}`,
+    `  To get it back, before the next up: skein volume export ${keptAs} | skein volume import --node ${shellWord(hostname)} --replace ${name}`,
     `  To free its space now: skein volume rm ${keptAs}`,
   ];
 }
