@@ -56,8 +56,7 @@ export async function volumesAt(
   return volumes.filter((each) => found !== undefined && homeOf(each)?.nodeId === found.ID);
 }
 
-/** Deletes copies with their data. */
-/** Returns the removed copies. */
+/** Deletes copies with their data, and returns them. */
 export async function removeVolume(
   client: EngineClient,
   name: string,
