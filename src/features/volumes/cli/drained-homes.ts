@@ -41,7 +41,7 @@ export async function untilGuarded(
           each.path === "" && homeOf(each)?.role === "home" && homeOf(each)?.isGuarded !== true,
       )
       // No engine prunes a volume in a pool.
-      .flatMap(({ name, standby }) => (standby ? [] : name));
+      .flatMap(({ name, standby, history }) => (standby?.copiedMs || history ? [] : name));
     if (exposed.length === 0) return;
     if (clock.monotonicMs() >= endMs) {
       const names = escapeForTerminal(stderr, listNames(exposed));
