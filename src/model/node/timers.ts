@@ -20,8 +20,6 @@ export const RESTART_GRACE_MS = 15_000;
 export const ENTRY_LEAVE_MS = 5_000;
 /** A home that reaches no other node closes its gates. Its standby still waits for the lease. */
 export const CUT_OFF_MS = 6_000;
-/** The gated lease of a project with `confirm`, whose failover loses nothing that was confirmed. Outlasts an election. */
-export const CONFIRMED_LEASE_MS = 8_000;
 /** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
 export const SINGLE_REPLICA_PATIENCE_MS = 10_000;
 /** The lease of `standby: auto`. Outlasts an election or a restart of skeind, and lets a failover end within 30 s. */

@@ -23,16 +23,6 @@ export function holdsReplies(labels: Labels | undefined): boolean {
   return LABELS.confirm.isSet(labels) && LABELS.route.isSet(labels);
 }
 
-/** Takes the services of a project. True if visitors reach its data only through routes that hold their replies. */
-export function holdsAllReplies(specs: readonly ServiceSpec[]): boolean {
-  const routed = specs.filter(hasRoute);
-  return (
-    routed.length > 0 &&
-    routed.every(({ annotations }) => holdsReplies(annotations.labels)) &&
-    !specs.some((spec) => hasData(spec) && hasPorts(spec))
-  );
-}
-
 /** Takes the services of a project with `confirm`. Names the writes that a failover can still lose. */
 export function confirmGaps(all: readonly ServiceSpec[]): readonly string[] {
   const specs = all.toSorted((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1));

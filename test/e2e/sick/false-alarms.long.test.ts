@@ -4,15 +4,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ExecutionContext } from "ava";
 import { findingOf } from "../../../src/model/node/findings.ts";
-import { gatedLifetimeMs } from "../../../src/model/node/leases.ts";
-import { CONFIRMED_LEASE_MS } from "../../../src/model/node/timers.ts";
 import { useRestic } from "../rig/backup-programs.ts";
 import { spreadOut } from "../rig/distance.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import type { Outcome } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
 import { watchGates } from "../standby/gate-scene.ts";
-import { SITE, commandOf } from "./project.ts";
+import { commandOf } from "./project.ts";
 import { siteTests, type SickSite } from "./site.ts";
 
 const siteTest = await siteTests();
@@ -30,13 +28,10 @@ siteTest(
   "no node is unfit and no gate closes for busy cores, slow disks and a distant, lossy network",
   {
     standby: "auto",
-    hasRoute: true,
     disks: ["h2", "h3"],
     diskGibibytes: 16,
     on: { files: ["h3"] },
     change: (services) => {
-      // This gives the database the shortest lease.
-      services.web["x-skein"] = { route: `${SITE}:80`, confirm: true };
       const fill = "[ -e /files/done ] || head -c 2000000000 /dev/urandom >/files/large";
       const command = commandOf(`${fill}; touch /files/done`);
       services["files"] = { command, volumes: ["files:/files"] };
@@ -50,11 +45,6 @@ siteTest(
     await rig.host(3).exec(["docker", "exec", files, "sh", "-c", wait], { timeoutMs: 600_000 });
     await site.skein(`backup enable ${join(rig.host(4).directory, "backups")} --schedule off`);
     const database = await site.pidOf("h2", "db");
-    await site.untilVolume(
-      "shop_data",
-      "has its short lease",
-      ({ standby }) => standby?.failoverMs === gatedLifetimeMs(CONFIRMED_LEASE_MS),
-    );
     using gates = await watchGates(site.daemonOf("h2"));
 
     await using _h2 = await site.disk("h2").slowDown(DISK_BYTES_PER_SECOND, DISK_WRITES_PER_SECOND);

@@ -126,7 +126,7 @@ export class Leases {
     const allowsGate = isCurrent && gateObstacle(view, task) === undefined;
     const lease =
       own && allowsGate && claim.isGated
-        ? { ...gatedLease(tx, task, outcome, own, claim), epoch }
+        ? { ...gatedLease(task, outcome, own, claim), epoch }
         : outcome;
     const renewedMs = this.#renewedMs(own, isUsable);
     const isWaived = task !== undefined && mayWaiveLease(view, task);

@@ -1,13 +1,13 @@
 // A home that reaches no other node closes its gates before their leases end (cut-off-watch.ts).
 
 import { joinHostPort, portOf } from "../../../base/notation/host-port.ts";
-import { NodeRole, type Service, type Task } from "../../../model/generated/types.ts";
+import { NodeRole, type Task } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 
 /** With fewer, a silent peer also ends the quorum, so that no failover can follow. */
-export const MIN_MANAGERS = 3;
+const MIN_MANAGERS = 3;
 /** Limits the connections that a node attempts each second. */
 const MAX_PEERS = 8;
 
@@ -23,14 +23,10 @@ export function closesWhenCutOff(
   task: Task,
   managers: readonly ManagerAddress[],
 ): boolean {
+  const specs = [view.services.get(task.serviceId)?.spec, view.clusters.all()[0]?.spec];
   return (
-    managers.length >= MIN_MANAGERS && !hasChosenPatience(view, view.services.get(task.serviceId))
-  );
-}
-
-export function hasChosenPatience(view: ClusterView, service: Service | undefined): boolean {
-  return [service?.spec, view.clusters.all()[0]?.spec].some(
-    (spec) => LABELS.patience.find(spec?.annotations.labels) !== undefined,
+    managers.length >= MIN_MANAGERS &&
+    specs.every((spec) => LABELS.patience.find(spec?.annotations.labels) === undefined)
   );
 }
 

@@ -17,7 +17,6 @@ import {
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isLive, isWanted } from "../task-order.ts";
 import { updatesStartFirst } from "./replacement.ts";
-import { type LeaseView, gatedLeaseMs } from "./short-lease.ts";
 import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 
 export interface TimedLease {
@@ -72,15 +71,12 @@ function withoutGate(lease: TaskLease): TaskLease {
 
 /** Takes the time for a stop out of `renewed`, because the node has a gate. */
 export function gatedLease(
-  view: LeaseView,
   task: Task,
   renewed: TaskLease,
   { lease, remainingMs }: TimedLease,
   { isStopping, heldMs }: LeaseClaim,
 ): TaskLease {
-  const leaseMs = isStopping
-    ? restartLeaseMs(task, renewed.leaseMs)
-    : gatedLeaseMs(view, view.services.get(task.serviceId), renewed.leaseMs);
+  const leaseMs = isStopping ? restartLeaseMs(task, renewed.leaseMs) : renewed.leaseMs;
   // A new gate also enforces the lease that the node already has.
   const promisedMs =
     !lease.isGated && lease.leaseMs === renewed.leaseMs
@@ -92,13 +88,13 @@ export function gatedLease(
 
 /** Returns how long a successor usually waits after the last renewal. `lease` is the task's stored one. */
 export function expectedHoldMs(
-  view: LeaseView,
+  view: ClusterView,
   task: Task,
   service: Service,
   lease: TaskLease | undefined,
 ): number {
   const { leaseMs, holdMs } = newLease(view, task, service);
-  return lease?.isGated ? gatedLifetimeMs(gatedLeaseMs(view, service, leaseMs)) : holdMs;
+  return lease?.isGated ? gatedLifetimeMs(leaseMs) : holdMs;
 }
 
 /** Returns why the task cannot have its first lease yet, if anything prevents it. */

@@ -2,8 +2,7 @@ import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
 import { MAX_LAG_MS } from "../../../../manager/volumes/core/standby.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
-import { gatedLifetimeMs, longestWritesMs } from "../../../../model/node/leases.ts";
-import { FAILOVER_PATIENCE_MS } from "../../../../model/node/timers.ts";
+import { longestWritesMs } from "../../../../model/node/leases.ts";
 import { wholeSeconds } from "../../../../model/status/standby-status.ts";
 import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
 
@@ -54,11 +53,7 @@ function fateOf({ standby, backup, omissions }: VolumeSummary, confirms: boolean
   if (problem !== "") return `would have a copy on ${hostname}, ${loss}, but see the warning`;
   if (mode !== "auto") return `would wait for "skein volume failover" to ${hostname}, ${loss}`;
   if (failoverMs === 0) return `would fail over to ${hostname}, ${loss}`;
-  // A restart of the daemon prolongs a short lease as far as the usual one.
-  const usualMs = confirms
-    ? Math.max(failoverMs, gatedLifetimeMs(FAILOVER_PATIENCE_MS))
-    : failoverMs;
-  const limitSeconds = Math.ceil((MAX_LAG_MS + longestWritesMs(usualMs)) / 1000);
+  const limitSeconds = Math.ceil((MAX_LAG_MS + longestWritesMs(failoverMs)) / 1000);
   return `would fail over to ${hostname} after ${wholeSeconds(failoverMs)}, ${loss} (at most ${limitSeconds} s)`;
 }
 
