@@ -42,7 +42,7 @@ export interface Pools {
   /** Returns the volumes that contain a subvolume, which snapshots omit. */
   nestedNames(id: string, signal: AbortSignal): Promise<readonly string[]>;
   /** True if a process outside the host's mount namespace can write to one of the volumes. Needs no engine. */
-  hasWriters(id: string, names: readonly string[]): Promise<boolean>;
+  hasWriters(id: string, names: readonly string[], signal: AbortSignal): Promise<boolean>;
   /** Takes a snapshot with the same files as `base`. */
   repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void>;
   /** Also writes this node's cluster into the mark. */

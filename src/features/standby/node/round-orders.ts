@@ -125,7 +125,7 @@ function areUnused({ host, pool, order, volumes, clock, signal }: PoolCall): Pro
     unlessAborted(check(inner), inner),
   ).catch(async (error: unknown) => {
     if (signal.aborted || !(error instanceof OperationalError)) throw error;
-    return isTemporary(error) && !(await host.hasWriters(pool.id, order.names));
+    return isTemporary(error) && !(await host.hasWriters(pool.id, order.names, signal));
   });
 }
 

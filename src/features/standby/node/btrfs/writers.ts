@@ -7,7 +7,11 @@ import { POOL_MOUNTS } from "../../../../model/task/pools.ts";
 const ENDED = ["ENOENT", "ESRCH", "EINVAL"];
 
 /** Finds containers by their mounts. A service with its own mount namespace has only copies of the host's. */
-export async function hasWriters(id: string, names: readonly string[]): Promise<boolean> {
+export async function hasWriters(
+  id: string,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> {
   const own = await mountsOf("self");
   const pool = own.find(({ point }) => point === `${POOL_MOUNTS}/${id}`);
   const isWriter = ({ device, root, point, isReadOnlyView }: MountEntry): boolean =>
@@ -15,8 +19,10 @@ export async function hasWriters(id: string, names: readonly string[]): Promise<
     !isReadOnlyView &&
     names.some((name) => `${root}/`.startsWith(`/live/${name}/`)) &&
     !own.some((each) => each.device === device && each.point === point);
-  for (const pid of await readdir("/proc"))
+  for (const pid of await readdir("/proc")) {
+    signal.throwIfAborted();
     if (/^\d+$/.test(pid) && (await mountsOf(pid)).some(isWriter)) return true;
+  }
   return pool === undefined;
 }
 
