@@ -32,12 +32,12 @@ export const exportCommand = defineCommand({
     stop: switchFlag("stop", "Stop the volume's services until the export ends"),
     live: switchFlag("live", "Read the files while services may write them"),
   },
-  run: async (context, { output, ...query }, [name = ""]) => {
+  run: async (context, { output, node, stop, live }, [name = ""]) => {
     try {
       await writeArchive(
         context,
         output,
-        context.client.download(`${volumePath(name)}/export`, { query }),
+        context.client.download(`${volumePath(name)}/export`, { query: { node, stop, live } }),
       );
     } catch (error) {
       if (reasonOf(error) !== "unreachable") throw error;
