@@ -133,7 +133,9 @@ export const isRestarting = (status: TaskStatus): boolean => restartNoteIn(statu
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
 export const reportsTimeout = (error = ""): boolean => error.includes("No answer within ");
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
-export const reportsNoRoom = (error: string): boolean => error.includes("its disk has no room");
+export const reportsNoRoom = (error: string, host: string): boolean =>
+  ` ${error}`.includes(` ${host}: its disk has no room`);
+export const warnsOfStandby = (spaceWarning: string): boolean => spaceWarning.startsWith("on ");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);

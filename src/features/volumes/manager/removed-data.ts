@@ -1,21 +1,16 @@
-import { PREVIEWS } from "../../../manager/access/token-records.ts";
+import { factsOf } from "../../../manager/access/deployer-facts.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
-import { poolOn } from "../../../manager/volumes/core/standby.ts";
-import { currentHome } from "../../../manager/volumes/core/volume-view.ts";
+import { canKeep } from "../../../manager/volumes/core/removed-data.ts";
 import { REMOVED_DATA, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { isPreviewVolume } from "../../../model/access/rules/volume-rules.ts";
 import { makePoolOrder, type Node } from "../../../model/generated/types.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "./command-call.ts";
 
-/** A pool renames a volume at once. A preview's name must be free again after its removal. */
+/** A preview's name must be free again after its removal. */
 export function mayKeepData(tx: ReadTx, nodeId: string, name: string): boolean {
-  const view = volumeView(tx);
-  return (
-    currentHome(view, name)?.nodeId === nodeId &&
-    poolOn(view, nodeId, name) !== "" &&
-    !PREVIEWS.keys(tx).some((stack) => name.startsWith(`${stack}_`))
-  );
+  return canKeep(volumeView(tx), nodeId, name) && !isPreviewVolume(factsOf(tx), name);
 }
 
 /** Removes the volume from the node, and returns the name of the leftover that has its data. */

@@ -68,8 +68,8 @@ export function oldFilesOn(
 function oldCopy(view: VolumeView, node: Node, name: string): Leftover | undefined {
   const home = view.homes.get(name);
   if (home?.nodeId === node.id) return undefined;
-  // A replaced volume gets a home when a service mounts it.
-  const isReplaced = !home && isReplacedName(name);
+  // A replaced volume gets a home when a service mounts it. An export leaves a record without one.
+  const isReplaced = !currentHome(view, name) && isReplacedName(name);
   if (!isReplaced && !isMarked(view, node.id, name) && !home?.supersededNodeIds.includes(node.id))
     return undefined;
   const volume = isReplaced ? originalNameOf(name) : name;

@@ -2,15 +2,22 @@
 
 import type { RemovedData } from "../../../model/generated/types.ts";
 import { fullDiskOf } from "../../../model/disks/space.ts";
-import { reportsNoRoom } from "../../../model/status/stored-texts.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { reportsNoRoom, warnsOfStandby } from "../../../model/status/stored-texts.ts";
 import { originalNameOf } from "../../../model/task/replaced-name.ts";
-import { hasCopy, type VolumeView } from "./volume-view.ts";
+import { poolOn } from "./standby.ts";
+import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 
 export const REMOVED_DATA_MS = 24 * 3_600_000;
 
+/** Only a pool renames a volume at once. */
+export function canKeep(view: VolumeView, nodeId: string, name: string): boolean {
+  return currentHome(view, name)?.nodeId === nodeId && poolOn(view, nodeId, name) !== "";
+}
+
 /** False once the user has deleted the data, or a service has mounted it, which gives it a home. */
 export function isKept(view: VolumeView, { name, nodeId }: RemovedData): boolean {
-  return hasCopy(view, nodeId, name) === true && !view.homes.get(name);
+  return hasCopy(view, nodeId, name) === true && !currentHome(view, name);
 }
 
 export function hasExpired({ removedMs }: RemovedData, wallMs: number): boolean {
@@ -42,10 +49,13 @@ export function dueData(
 }
 
 function lacksRoom(view: VolumeView, id: string): boolean {
+  const node = view.nodes.get(id);
   const hasTightPool = view.homes.all().some(({ nodeId, standbyId }) => {
     const record = view.standbyOf?.(standbyId);
-    if (!record || (nodeId !== id && record.nodeId !== id)) return false;
-    return record.spaceWarning !== "" || reportsNoRoom(record.error);
+    if (!record || !node) return false;
+    const { spaceWarning, error } = record;
+    const warnedId = warnsOfStandby(spaceWarning) ? record.nodeId : nodeId;
+    return (spaceWarning !== "" && warnedId === id) || reportsNoRoom(error, displayName(node));
   });
-  return hasTightPool || fullDiskOf(view.nodes.get(id)) !== undefined;
+  return hasTightPool || fullDiskOf(node) !== undefined;
 }

@@ -1,6 +1,7 @@
 // The managers know a volume only by its name, and it outlives its stack. `shop_x_data` fits the
 // stacks `shop` and `shop_x`, so the first deployer that uses such a name is recorded as its owner.
 
+import { textBefore } from "../../../base/text.ts";
 import { mountsOf } from "../../task/named-volumes.ts";
 import {
   deny,
@@ -33,6 +34,16 @@ export function volumeFamily(name: string): string {
 
 export function fitsSeveralStacks(name: string): boolean {
   return name.indexOf("_") !== name.lastIndexOf("_");
+}
+
+export function isPreviewVolume(
+  facts: Pick<ClusterFacts, "volumeOwner" | "isPreview">,
+  name: string,
+): boolean {
+  const stack = fitsSeveralStacks(name)
+    ? facts.volumeOwner(volumeFamily(name))
+    : textBefore(name, "_");
+  return stack !== undefined && facts.isPreview(stack);
 }
 
 export function checkVolume(scope: StackScope, field: string, source: string): void {

@@ -42,6 +42,18 @@ test.serial("down -v: a pool's data is kept, and the next up starts empty", asyn
   t.deepEqual([keptData(shop), dataOf(shop)], [[], "new;"]);
 });
 
+test.serial("down -v: its data is still a leftover after an export", async (t) => {
+  await using shop = await openShop();
+  await deploy(shop, "order");
+  const [, kept] = /volume export (\S+)/.exec(await shop.must("admin", "down -v"))!;
+
+  await shop.must("admin", `volume export ${kept}`);
+  await shop.cluster.sim.advance(5000);
+
+  t.regex(await shop.must("admin", "volume rm --leftovers --yes"), /what down -v removed/);
+  t.deepEqual(keptData(shop), []);
+});
+
 test.serial("down -v: a deployer's repetitions leave the first and the latest data", async (t) => {
   await using shop = await openShop();
   for (const text of ["a", "b", "c"]) {
