@@ -54,3 +54,14 @@ export function utf8Bytes(text: string): readonly number[] {
     hex === undefined ? part.charCodeAt(0) : parseInt(hex, 16),
   );
 }
+
+/** Returns undefined for invalid UTF-8. */
+export function utf8Text(bytes: Uint8Array): string | undefined {
+  try {
+    return decodeURIComponent(
+      Array.from(bytes, (byte) => `%${byte.toString(16).padStart(2, "0")}`).join(""),
+    );
+  } catch {
+    return undefined;
+  }
+}

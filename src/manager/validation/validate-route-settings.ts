@@ -3,6 +3,7 @@ import type { ServiceSpec } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { routePageOf } from "../../model/proxy/route-page.ts";
 import { redirectOf, routesOf } from "../../model/proxy/routes.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import type { ReadTx } from "../store/store.ts";
@@ -26,6 +27,8 @@ function settingsError(tx: ReadTx, spec: ServiceSpec): string | undefined {
   if (hosts.length === 0) return undefined;
   const protection = protectionOf(spec, tx.secrets);
   if (!protection.ok) return protection.error;
+  const page = routePageOf(spec, tx.configs);
+  if (!page.ok) return page.error;
   const redirects = LABELS.routeRedirect.read(spec.annotations.labels) ?? [];
   for (const { from, to: target } of redirects) {
     const wildcard = target.replace(/^[^.]+/, "*");

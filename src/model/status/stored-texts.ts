@@ -208,6 +208,8 @@ export const isDeviceError = (fault: string): boolean => /\bEIO\b|input\/output 
 /** Starts the error of a task that gets no requests because of its page. */
 export const PAGE_WAIT = "waiting for a working page";
 
+export const hasUnavailablePage = (text: string): boolean => /answers (502, )?503/.test(text);
+
 /** Also matches the words of 0.6.0. */
 export function hasRefusedPage(text: string): boolean {
   return text.includes(PAGE_WAIT) || text.includes("waiting for a status below 500");

@@ -12,6 +12,11 @@ export function hasStop(spec: ServiceSpec | undefined): boolean {
   return LABELS.stopped.isSet(spec?.annotations.labels);
 }
 
+/** Includes a service that is scaled to 0. */
+export function isStopped(spec: ServiceSpec | undefined): boolean {
+  return hasStop(spec) || spec?.replicated?.replicas === 0;
+}
+
 /** True if the service's ended tasks stay, for their logs and exit codes, although it has no replicas. */
 export function keepsStoppedTasks(spec: ServiceSpec | undefined): boolean {
   return hasStop(spec) && spec?.replicated?.replicas === 0;

@@ -78,6 +78,7 @@ test("service settings: each flag sets and removes its label, and inspect --pret
   const { options, labels, set, remove } = optionsOf("service");
   await run(scene, "network create -d overlay shop"); // A route needs one.
   await run(scene, "secret create staff -", USERS);
+  await run(scene, "config create sorry -", "<h1>Sorry</h1>");
 
   t.like(await run(scene, `${CREATE} --network shop -l team=a ${set} app`), {
     code: 0,

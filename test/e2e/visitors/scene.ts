@@ -10,7 +10,7 @@ import type { VolumeSummary } from "../../../src/model/generated/types.ts";
 import type { HostsScene } from "../hosts/scene.ts";
 import { archiveOf, type ImageName } from "../projects/debian-images.ts";
 import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
-import { send, type Target } from "../proxy/client.ts";
+import { send, type Answer, type Target } from "../proxy/client.ts";
 import { run, until } from "../rig/shell.ts";
 import type { NodeJson } from "../skein/cluster.ts";
 import { PATIENCE } from "../standby/scene.ts";
@@ -60,12 +60,17 @@ export class VisitedScene {
     await Promise.all(servers.map(({ disk }) => disk.run('sync -f "$1"')));
   }
 
+  send({ address }: Server, request: Omit<Target, "address">): Promise<Answer> {
+    return send({ address, ca: this.#ca, ...request });
+  }
+
   /** Repeats a request until its answer matches, and returns that answer. */
   async untilAnswered(request: Omit<Target, "address">, answer: RegExp): Promise<string> {
-    const target = { address: this.servers[0]!.address, ca: this.#ca, ...request };
     let last = "";
     const isDone = async (): Promise<boolean> =>
-      answer.test((last = await send(target).then(({ text }) => text, String)));
+      answer.test(
+        (last = await this.send(this.servers[0]!, request).then(({ text }) => text, String)),
+      );
     await until(`${request.path} answers ${answer.source}`, isDone, PATIENCE).catch(
       (error: unknown) => Promise.reject(new Error(`${String(error)}\n${last}`)),
     );

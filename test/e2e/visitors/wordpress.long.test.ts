@@ -1,9 +1,15 @@
 // Load: busy
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { LOGIN, USER_LINE } from "../../features/proxy/users.ts";
 import { commitSeed } from "../../random-runs/first-seed.ts";
+import type { Answer } from "../proxy/client.ts";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import { excessFailures, failureText, isServed, lengthOf, secondsText } from "../year/costs.ts";
 import { VOLUMES, type Absence, type Allowance } from "../year/evidence.ts";
+import type { Server } from "../year/server.ts";
 import type { Habits, Visitors } from "../year/visitors.ts";
 import { VisitedScene } from "./scene.ts";
 
@@ -89,6 +95,61 @@ rigTest(
     });
   },
 );
+
+rigTest(
+  "maintenance: a stopped WordPress has its page, and no request fails after the start",
+  async (t) => {
+    t.timeout(900_000);
+    await using scene = await VisitedScene.up();
+    await scene.deploy("blog", ["wordpress-apache", "mariadb"]);
+    await scene.untilAnswered(INSTALLATION, /Success!|Already Installed/);
+    const staff = { secrets: ["staff"], "x-skein": { route_auth: "staff" } };
+    const override = { services: { wordpress: staff }, secrets: { staff: { file: "staff" } } };
+    await writeFile(join(scene.hosts.folder, "staff"), USER_LINE);
+    await writeFile(join(scene.hosts.folder, "compose.override.yaml"), JSON.stringify(override));
+    await scene.hosts.sh("skein up");
+    const visit = (headers = {}): Promise<readonly Answer[]> =>
+      Promise.all(scene.servers.map((server) => scene.send(server, { host: SITE, headers })));
+
+    await scene.hosts.sh("skein stop wordpress");
+    const startMs = Date.now();
+    for (const answer of await visit(LOGIN))
+      t.like(answer, { status: 503, text: "<style>p{color:red}</style><p>Back at noon" });
+    t.log(`the page took ${Date.now() - startMs} ms`);
+    for (const { status } of await visit()) t.is(status, 401);
+    t.is(
+      await scene.hosts.sh("skein compose run --rm -T wordpress echo works 2>/dev/null"),
+      "works",
+    );
+
+    for (const statuses of await statusesDuring(scene, "skein start"))
+      t.regex(statuses, /^(503 )*(200 )+$/);
+
+    await scene.hosts.sh("skein compose scale wordpress=0");
+    await until("all proxies have the page", async () =>
+      (await visit(LOGIN)).every(({ status }) => status === 503),
+    );
+    for (const statuses of await statusesDuring(scene, "skein compose scale wordpress=1"))
+      t.regex(statuses, /^(503 )*(200 )+$/);
+  },
+);
+
+/** Returns what each server answers from the start of `line` until its first 200 after the end. */
+async function statusesDuring(scene: VisitedScene, line: string): Promise<readonly string[]> {
+  let isOver = false;
+  const command = scene.hosts.sh(line).finally(() => (isOver = true));
+  const follow = async (server: Server): Promise<string> => {
+    let statuses = "";
+    for (let isLast = false; !isLast;) {
+      await sleep(100);
+      const { status } = await scene.send(server, { host: SITE, headers: LOGIN });
+      statuses += `${status} `;
+      isLast = isOver && status !== 503;
+    }
+    return statuses;
+  };
+  return (await Promise.all([Promise.all(scene.servers.map(follow)), command]))[0];
+}
 
 /** The host stays away until the site works without it. */
 function loseHome(fault: "reboot" | "cutPower"): BlogEvent["run"] {

@@ -32,7 +32,7 @@ async function start(labels = {}) {
       clock,
       log,
       nodeId: "n1",
-      findListeners: async () => ({ namespaces: [] }),
+      findListeners: async () => ({ namespaces: [], subnetConflicts: {} }),
       async requestSite({ path }, signal) {
         const { response } = site;
         site.paths.add(path);

@@ -79,7 +79,11 @@ export function unfinishedRewind(view: VolumeView, project: string): Release | u
 
 export function isStoppedByDeployment(view: VolumeView, service: Service): boolean {
   const lock = hasStop(service.spec) ? view.projectOf?.(stackNameOf(service))?.lock : undefined;
-  if (lock?.cutover) return true;
+  if (lock?.cutover) {
+    const { name } = service.spec.annotations;
+    const cutover = view.cutovers?.().find((each) => each.name === stackNameOf(service));
+    return !cutover?.services.some((each) => each.name === name && each.wasStopped);
+  }
   // A command of release 0.5 stops services itself.
   if (!lock || lock.isReleased || !["up", "rollback"].includes(lock.command)) return false;
   return timestampMs(service.meta.updatedAt) >= timestampMs(lock.at);

@@ -9,7 +9,7 @@ import { isEvacuated } from "../../../model/node/findings.ts";
 import { waitReason } from "../../../model/status/reasons.ts";
 import { troubleOf } from "../../../model/task/health.ts";
 import { hasNeverListened } from "../../../model/task/readiness.ts";
-import { hasStop } from "../../../model/task/stopped.ts";
+import { isStopped } from "../../../model/task/stopped.ts";
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isServing, isUnassigned, isWanted, newestOf } from "../task-order.ts";
 import { currentOf, failuresOf, hasFailed, isLost, withoutInterruptions } from "./failures.ts";
@@ -77,7 +77,7 @@ function diagnose(
   { spec, updateStatus }: Service,
   tasks: readonly Task[],
 ): Diagnosis {
-  if (hasStop(spec) || spec.replicated?.replicas === 0) return ["stopped", "is stopped"];
+  if (isStopped(spec)) return ["stopped", "is stopped"];
   const current = currentOf(tasks);
   if (!current) return ["new", "has no task yet"];
   const previous = newestOf(tasks.filter((task) => task !== current && !isUnassigned(task)));

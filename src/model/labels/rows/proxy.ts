@@ -2,6 +2,7 @@ import { SWITCH } from "../schema/container-types.ts";
 import { label, type LabelOption, type Setting, type Support } from "../schema/label.ts";
 import {
   CERTIFICATES,
+  CONFIG_NAME,
   CONSTRAINTS,
   DOMAINS,
   EMAIL,
@@ -144,6 +145,23 @@ export const PROXY_LABELS = {
     },
   }),
   ...ROUTE_SETTINGS,
+  routePage: label({
+    key: "skein.route.page",
+    scopes: ["service"],
+    type: CONFIG_NAME,
+    description: "Config with the HTML that visitors get while the service is stopped or down",
+    setting: {
+      title: "Route page",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: "managers",
+      option: {
+        flag: "route-page",
+        composeKey: "route_page",
+        example: ["sorry", "Show this config's HTML while the service is stopped or down"],
+      },
+    },
+  }),
   confirm: label({
     key: "skein.confirm",
     scopes: ["service"],

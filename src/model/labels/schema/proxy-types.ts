@@ -103,12 +103,18 @@ export const REDIRECTS = hostList<Redirect>("names", {
 
 export const SUBNETS = listOf("addresses", ",", { parse: parseHostSubnet, format: subnetText });
 
-export const SECRET_NAME: ValueType<string> = {
-  name: "secret",
-  // The error does not quote the value, which could be a password.
-  parse: (text) => (/^[\w.-]{1,64}$/.test(text) ? ok(text) : err("expected the name of a secret")),
-  format: (text) => text,
-};
+export const SECRET_NAME = nameOf("secret");
+export const CONFIG_NAME = nameOf("config");
+
+function nameOf(name: string): ValueType<string> {
+  return {
+    name,
+    // The error does not quote the value, which could be a password.
+    parse: (text) =>
+      /^[\w.-]{1,64}$/.test(text) ? ok(text) : err(`expected the name of a ${name}`),
+    format: (text) => text,
+  };
+}
 
 export const CONSTRAINTS = listOf<string>("constraints", ",", {
   parse: (text) => {

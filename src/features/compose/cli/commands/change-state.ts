@@ -3,6 +3,8 @@ import { canaryOf, type Service, type ServiceSpec } from "../../../../cli/engine
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { observe } from "../../../../cli/progress/wait.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { untilProxyUpdated } from "../../../proxy/cli/proxy-status.ts";
 import { readProjectOrName, type ProjectFlags } from "../files/read-project.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
@@ -63,8 +65,10 @@ export async function changeState(
     const services = targets.map(([, service]) => service);
     if (command !== "start" && services.some((each) => !isStopped(each.Spec)))
       context.stderr.write(NEW_CONTAINERS[command]);
-    if (command === "stop")
-      return stopServices(context, services, { stack, graph, timeout: flags.timeout });
+    if (command === "stop") {
+      await stopServices(context, services, { stack, graph, timeout: flags.timeout });
+      return untilPagesFollow(context, services);
+    }
     const changes = new Map<string, ServiceChange>();
     for (const [key, service] of targets) {
       const change = await planStart(context, command, service, keys.includes(key));
@@ -83,7 +87,20 @@ export async function changeState(
       command: ["compose", command, ...keys].join(" "),
       promotes: command === "restart",
     });
+    await untilPagesFollow(
+      context,
+      services.filter((each) => isStopped(each.Spec)),
+    );
   });
+}
+
+/** A stopped site has a page in the proxies' configuration. */
+async function untilPagesFollow(
+  context: CommandContext,
+  services: readonly Service[],
+): Promise<void> {
+  if (services.some(({ Spec }) => LABELS.route.isSet(Spec.Labels)))
+    await untilProxyUpdated(context);
 }
 
 function select(

@@ -20,8 +20,10 @@ export const stop = defineCommand({
   summary: "Stop services until the next start or up",
   details:
     "Stops each service before those that it depends on. Logs remain until the next start, which " +
-    "creates new containers with the same volumes. A scheduled job starts no further runs.",
+    "creates new containers with the same volumes. A scheduled job starts no further runs. " +
+    "The routes of a stopped service answer with a maintenance page.",
   examples: [
+    ["skein compose stop web", "Put a site into maintenance"],
     ["skein compose stop web worker", "Keep them away from the database during a restore"],
   ],
   seeAlso: ["skein compose start   start them again"],

@@ -6,6 +6,7 @@ import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses } from "../../../../cli/progress/task-failure.ts";
 import {
   hasRefusedPage,
+  hasUnavailablePage,
   taskFailureIn,
   withPlainCause,
 } from "../../../../model/status/stored-texts.ts";
@@ -16,6 +17,7 @@ const OUTPUT_LINES = 50;
 
 const PROBE_ADVICE =
   "If that page is intended, name another with x-skein: { probe: /PATH }, or turn the check off with probe: off";
+const MAINTENANCE_ADVICE = "For a maintenance page, run 'skein stop SERVICE' instead";
 
 /** Quotes the task that has ended the update, or else the service's last failed one. */
 export async function failureOutput(
@@ -49,7 +51,10 @@ export async function withOutput(
 ): Promise<unknown> {
   if (exitCodeOf(error) === EXIT.interrupted || !last) return error;
   const message = withPlainCause(messageOf(error));
-  const advice = hasRefusedPage(message) ? [PROBE_ADVICE] : [];
+  const advice = [
+    ...(hasRefusedPage(message) ? [PROBE_ADVICE] : []),
+    ...(hasUnavailablePage(message) ? [MAINTENANCE_ADVICE] : []),
+  ];
   const lines = [message, ...(await failureOutput(context, last)), ...advice];
   return new ExitError(lines.join("\n"), EXIT.failed, { cause: error });
 }

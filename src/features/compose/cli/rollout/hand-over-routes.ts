@@ -1,6 +1,6 @@
 import { servicePath } from "../../../../cli/client/services.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
-import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
+import { untilProxyUpdated } from "../../../proxy/cli/proxy-status.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import { applyUnlessChanged } from "./start-service.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
@@ -9,10 +9,6 @@ import type { Step } from "../project/plan-project.ts";
 import { claimsOf } from "../project/claims.ts";
 import { isJobService } from "../../core/project/project-services.ts";
 import { findOverlap } from "../../../../model/task/second-writer.ts";
-
-/** After this, the services are removed although a proxy is outdated. */
-const HANDOVER_LIMIT_MS = 30_000;
-const POLL_MS = 250;
 
 /** True if a step takes a route of the removed service, and they cannot compete for a name, a port, storage or reservations. */
 export function handsOverRoute({ Spec: spec }: Service, steps: readonly Step[]): boolean {
@@ -32,7 +28,7 @@ export async function handOverRoutes(
   context: CommandContext,
   services: readonly Service[],
 ): Promise<void> {
-  const { client, clock, interrupt } = context;
+  const { client } = context;
   for (const { ID: id } of services) {
     const current = await client.get<Service>(servicePath(id));
     const labels = Object.entries(current.Spec.Labels ?? {}).filter(
@@ -41,11 +37,7 @@ export async function handOverRoutes(
     const spec = { ...current.Spec, Labels: Object.fromEntries(labels) };
     await applyUnlessChanged(context, { spec, current, isSame: false, headers: {} });
   }
-  const endMs = clock.monotonicMs() + HANDOVER_LIMIT_MS;
-  while ((await readProxyStatus(context)).State === "updating" && clock.monotonicMs() < endMs) {
-    await clock.sleep(POLL_MS, interrupt);
-    interrupt.throwIfAborted();
-  }
+  await untilProxyUpdated(context);
 }
 
 /** True if a removed server holds no name, data, port or reservation that the steps need. */

@@ -4,6 +4,7 @@ import { secretSpec } from "../../../../api/json/stored-data-json.ts";
 import { OperationalError } from "../../../../base/errors.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { parseUsers } from "../../../../model/proxy/protection.ts";
+import { parsePage } from "../../../../model/proxy/route-page.ts";
 import {
   validateConfigSpec,
   validateSecretSpec,
@@ -50,7 +51,7 @@ export function validateStack(
       serviceError(name, readService(name, part), context);
     const errors = node ? locateErrors(node, check) : [];
     for (const [path, error] of errors) report(["services", name, ...path], error);
-    findings.push(...passwordFindings(model.services.get(name), merged, data));
+    findings.push(...routeFileFindings(model.services.get(name), merged, data));
   }
   for (const kind of ["secrets", "configs"] as const) {
     const validate = kind === "secrets" ? validateSecretSpec : validateConfigSpec;
@@ -63,19 +64,26 @@ export function validateStack(
   return findings;
 }
 
-/** The leader's dry run does not get the data of secrets. */
-function passwordFindings(
+/** The leader's dry run does not get the data of secrets and configs. */
+const ROUTE_FILES = [
+  ["secrets", LABELS.routeAuth, parseUsers],
+  ["configs", LABELS.routePage, parsePage],
+] as const;
+
+function routeFileFindings(
   service: ComposeService | undefined,
   merged: Located,
-  { secrets }: StackData,
+  all: StackData,
 ): readonly Finding[] {
-  const name = service && LABELS.routeAuth.read(serviceLabelsOf(service));
-  const use = service?.secrets?.find(({ source, target = source }) => target === name);
-  const { key = "", data } = secrets.find((each) => each.key === use?.source) ?? {};
-  const users = data && parseUsers(data);
-  if (users?.ok !== false) return [];
-  const path = ["secrets", key];
-  return [{ at: positionOf(merged, path), path: path.join("."), message: `it ${users.error}` }];
+  return ROUTE_FILES.flatMap(([kind, label, parse]) => {
+    const name = service && label.read(serviceLabelsOf(service));
+    const use = service?.[kind]?.find(({ source, target = source }) => target === name);
+    const { key = "", data } = all[kind].find((each) => each.key === use?.source) ?? {};
+    const parsed = data && parse(data);
+    if (parsed?.ok !== false) return [];
+    const path = [kind, key];
+    return { at: positionOf(merged, path), path: path.join("."), message: `it ${parsed.error}` };
+  });
 }
 
 /** The keys of secrets and configs stand for their ids. */

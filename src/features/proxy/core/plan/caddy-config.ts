@@ -1,6 +1,7 @@
 // Caddy's JSON configuration. It loads in Caddy 2.6.2 and newer, except where noted.
 
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
+import type { RoutePage } from "../../../../model/proxy/route-page.ts";
 import { MARK_REPEATABLE } from "./caddy-forward.ts";
 import { headerOptions } from "./caddy-headers.ts";
 import {
@@ -11,8 +12,9 @@ import {
   logEncoder,
   schemeRoutes,
 } from "./caddy-listener.ts";
+import { errorRoutes } from "./caddy-pages.ts";
 import { TO_HTTPS, renderRoute, respond, servesHttp } from "./caddy-route.ts";
-import type { Site } from "./site.ts";
+import type { ServedRoute, Site } from "./site.ts";
 import { TARGET_PORTS } from "../../../../model/proxy/proxy-service.ts";
 
 /** Ports in the container. They need no privileges, and the health port listens only on loopback. */
@@ -53,7 +55,13 @@ export function renderCaddyConfig(site: Site): string {
   return JSON.stringify({
     // The endpoint would hand out the private keys, and a saved copy would put them on the disk.
     admin: { disabled: true, config: { persist: false } },
-    logging: { logs: { default: { encoder: logEncoder(site) } } },
+    logging: {
+      logs: {
+        default: { encoder: logEncoder(site) },
+        // Caddy logs an error that gets a page only at this level.
+        errors: { include: ["http.log.error"], level: "DEBUG", encoder: logEncoder(site) },
+      },
+    },
     apps: {
       http: {
         http_port: PORTS.http,
@@ -95,11 +103,16 @@ function publicServers(site: Site): object {
       ...sorted.map((route) => renderRoute(site, route, isShared)),
     ]),
     tls_connection_policies: connectionPolicies(site),
+    errors: { routes: errorRoutes([...new Set(sorted.flatMap(errorPageOf))]) },
   };
   if (isShared) return { https };
   const hosts = [...new Set(sorted.map(({ host }) => host))];
   const redirects = hosts.length === 0 ? [] : [{ match: [{ host: hosts }], handle: [TO_HTTPS] }];
   return { http: serve([PORTS.http], redirects), https };
+}
+
+function errorPageOf({ page, isStopped }: ServedRoute): readonly RoutePage[] {
+  return page && !isStopped ? [page] : [];
 }
 
 function server(listen: readonly string[], routes: readonly object[]): object {

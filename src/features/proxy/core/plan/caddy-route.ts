@@ -1,6 +1,7 @@
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import type { User } from "../../../../model/proxy/protection.ts";
 import { forward } from "./caddy-forward.ts";
+import { pageHandlers } from "./caddy-pages.ts";
 import type { ServedRoute, Site } from "./site.ts";
 import { waitMark } from "../waits/caddy-waiting.ts";
 
@@ -48,6 +49,8 @@ function handlersOf(site: Site, route: ServedRoute): readonly object[] {
   ];
   return [
     ...guardsOf(site, route),
+    // A stopped route keeps its other handlers, because they show which service has it.
+    ...pageHandlers(route.isStopped === true, route.page),
     ...(route.stripsPrefix && path !== "" ? strip : []),
     ...(route.compresses ? [COMPRESS] : []),
     ...(route.waits ? waitMark(route.waits) : []),

@@ -10,6 +10,7 @@ import {
   intersectProtections,
   protectionOf,
 } from "../../../../model/proxy/protection.ts";
+import { routePageOf } from "../../../../model/proxy/route-page.ts";
 import {
   MAX_ROUTES,
   redirectOf,
@@ -47,7 +48,7 @@ export function planRoutes(
   tx: ReadTx,
   constraints: readonly string[],
   current: ConfigContents | undefined,
-  records: MoveRecords,
+  records: MoveRecords & { readonly isStopped: (service: Service) => boolean },
 ): RouteTable {
   const choice = new NetworkChoice(tx, constraints);
   const protect = protectionBudget(tx);
@@ -72,12 +73,15 @@ export function planRoutes(
     if (exclusion === undefined) count++;
     const redirect = redirectOf(spec, route.host);
     const confirms = LABELS.confirm.read(spec.annotations.labels);
+    const page = routePageOf(spec, tx.configs);
     return {
       ...route,
       ...claim,
       ...backends,
       ...settingsOf(spec),
       waits: isUpgraded || confirms ? { serviceId: service.id, confirms } : undefined,
+      isStopped: records.isStopped(service),
+      page: page.ok ? page.value : undefined,
       redirect,
       protection,
       isIncluded: exclusion === undefined,

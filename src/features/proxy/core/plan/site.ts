@@ -1,6 +1,7 @@
 import type { Result } from "../../../../base/result.ts";
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import type { Protection } from "../../../../model/proxy/protection.ts";
+import type { RoutePage } from "../../../../model/proxy/route-page.ts";
 import type { ListenerSettings } from "../../../../model/proxy/settings.ts";
 import type { WaitMark } from "../waits/caddy-waiting.ts";
 
@@ -30,6 +31,9 @@ export interface ServedRoute extends Route, RouteSettings {
   readonly upstream: Upstream | undefined;
   /** Absent while a node of an earlier release could load the configuration. */
   readonly waits?: WaitMark | undefined;
+  /** True if the user has stopped the service, or scaled it to 0. */
+  readonly isStopped?: boolean;
+  readonly page?: RoutePage | undefined;
   /** Subnets that are refused although an allowed range contains them. */
   readonly excluded?: readonly string[];
   /** For the tasks that an update of the port or network has not replaced yet. */

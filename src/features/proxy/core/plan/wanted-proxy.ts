@@ -1,3 +1,5 @@
+import { memoize } from "../../../../base/object/memoize.ts";
+import { utf8Bytes } from "../../../../base/text.ts";
 import {
   formatSubnet,
   isIpv4,
@@ -6,9 +8,11 @@ import {
   type IpSubnet,
   overlap,
 } from "../../../../model/ip-address.ts";
+import type { RoutePage } from "../../../../model/proxy/route-page.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import { renderCaddyConfig } from "./caddy-config.ts";
 import { hasHeaderRules } from "./caddy-headers.ts";
+import { ownPage } from "./caddy-pages.ts";
 import type { Revision } from "./proxy-spec.ts";
 import type { RouteTable, PlannedRoute } from "./route-table.ts";
 import { isProtected, type Certificate } from "./site.ts";
@@ -16,6 +20,8 @@ import { isProtected, type Certificate } from "./site.ts";
 /** Keeps the secret below the 1.5 MiB of a transaction. */
 const MAX_CONFIG_BYTES = 1_500_000;
 const MAX_CERTIFICATE_BYTES = 1_200_000;
+/** Every reload of every proxy parses them. */
+const MAX_PAGE_BYTES = 300_000;
 /** Field names, the id, and escaped line breaks. */
 const BYTES_PER_ENTRY = 300;
 
@@ -23,6 +29,8 @@ export interface WantedProxy extends Revision, RouteTable {
   readonly config: string;
   /** The certificates that do not fit into the configuration. */
   readonly omitted: readonly Certificate[];
+  /** The routes whose own page does not fit. */
+  readonly pageless: readonly PlannedRoute[];
 }
 
 export function wantedProxy(
@@ -39,10 +47,11 @@ export function wantedProxy(
   certificates: readonly Certificate[],
   thumbprint: string | undefined,
 ): WantedProxy {
+  const routes = table.routes
+    .filter(({ isIncluded }) => isIncluded)
+    .map((route) => ({ ...route, excluded: excludedSubnets(route, table) }));
   const site = {
-    routes: table.routes
-      .filter(({ isIncluded }) => isIncluded)
-      .map((route) => ({ ...route, excluded: excludedSubnets(route, table) })),
+    routes: routes.map((route) => ({ ...route, page: undefined })),
     thumbprint,
     healthPath,
     accessLog,
@@ -54,14 +63,49 @@ export function wantedProxy(
   };
   const freeBytes = MAX_CONFIG_BYTES - renderCaddyConfig({ ...site, certificates: [] }).length;
   const fitting = fittingCertificates(certificates, Math.min(freeBytes, MAX_CERTIFICATE_BYTES));
-  const config = renderCaddyConfig({
-    ...site,
-    certificates: certificates.filter((each) => fitting.has(each)),
-  });
+  const plain = { ...site, certificates: certificates.filter((each) => fitting.has(each)) };
+  const plainConfig = renderCaddyConfig(plain);
+  const pageless = routesWithoutRoom(routes, MAX_CONFIG_BYTES - plainConfig.length);
+  const withPages = routes.map((each) =>
+    pageless.includes(each) ? { ...each, page: undefined } : each,
+  );
+  const config = withPages.some(({ page }) => page)
+    ? renderCaddyConfig({ ...plain, routes: withPages })
+    : plainConfig;
   const omitted = certificates.filter((each) => !fitting.has(each));
   const hasProtectedRoutes = site.routes.some(isProtected);
-  return { ...table, hasProtectedRoutes, image, constraints, thumbprint, config, omitted };
+  return {
+    ...table,
+    hasProtectedRoutes,
+    image,
+    constraints,
+    thumbprint,
+    config,
+    omitted,
+    pageless,
+  };
 }
+
+/** The oldest services keep their pages. Each stopped route has a copy, and the others share one. */
+function routesWithoutRoom(
+  routes: readonly PlannedRoute[],
+  freeBytes: number,
+): readonly PlannedRoute[] {
+  const shared = new Set<RoutePage>();
+  let leftBytes = Math.min(freeBytes, MAX_PAGE_BYTES);
+  return routes.filter(({ page, isStopped }) => {
+    if (!page) return false;
+    const bytes = BYTES_PER_ENTRY + (!isStopped && shared.has(page) ? 0 : renderedBytesOf(page));
+    if (bytes > leftBytes) return true;
+    leftBytes -= bytes;
+    if (!isStopped) shared.add(page);
+    return false;
+  });
+}
+
+const renderedBytesOf = memoize(
+  (page: RoutePage): number => utf8Bytes(JSON.stringify(ownPage(503, page))).length,
+);
 
 /**
  * A range such as 10.0.0.0/8 would also trust other stacks' containers, and every client that the mesh

@@ -2,6 +2,7 @@
 // with the configuration, and need the node's socket.
 
 import { PROBE_AGENT } from "../../../../model/proxy/probes.ts";
+import { MAYBE_SAVED, READS, RETRY_AFTER_S, plainPage } from "../plan/caddy-pages.ts";
 import { FLAG_PREFIX, SOCKET_NAME, type Question } from "./protocol.ts";
 
 type Json = Record<string, unknown>;
@@ -25,7 +26,6 @@ interface Rendered {
   readonly apps: { http: { servers: { https: { routes: Step[]; named_routes?: object } } } };
 }
 
-const READS = { method: ["GET", "HEAD", "OPTIONS"] };
 /** Any client can send this header, and gives up only its own wait. */
 const PROBE = { header: { "User-Agent": [PROBE_AGENT] } };
 const WRITES = { not: [READS, PROBE] };
@@ -45,13 +45,11 @@ const READ_SMALL_BODY = {
   ],
 };
 
-const RETRY_AFTER_S = "10";
 const AWAY = "This site is briefly unavailable.";
 const NOT_SENT = plainPage(503, `${AWAY} Nothing was saved: please send it again in a moment.`);
 const RELOADS = plainPage(503, `${AWAY} This page reloads by itself.`, {
   Refresh: [RETRY_AFTER_S],
 });
-const MAYBE_SAVED = "This may or may not have been saved. Please check before you send it again.";
 const UNKNOWN: readonly Step[] = [
   // Cloudflare replaces a 504 with its own page, and the visitor would order again.
   { match: [{ header: { "Cf-Ray": ["*"] } }], handle: [plainPage(500, MAYBE_SAVED)] },
@@ -220,14 +218,4 @@ function verdictIs(verdict: string): object {
 
 function subroute(...routes: readonly Step[]): Json {
   return { handler: "subroute", routes };
-}
-
-function plainPage(status: number, text: string, more: object = {}): Json {
-  const headers = {
-    "Content-Type": ["text/plain; charset=utf-8"],
-    "Cache-Control": ["no-store"],
-    ...(status === 503 && { "Retry-After": [RETRY_AFTER_S] }),
-    ...more,
-  };
-  return { handler: "static_response", status_code: status, headers, body: `${text}\n` };
 }

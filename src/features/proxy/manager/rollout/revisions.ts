@@ -27,6 +27,9 @@ import { configIdOf, loadedConfigId } from "../../../../model/proxy/reload.ts";
 import { PROJECTS } from "../../../../manager/replicated-store/records/project-records.ts";
 import { revisionsOf } from "../../../../manager/replicated-store/records/revision-records.ts";
 import { routesOf } from "../../../../model/proxy/routes.ts";
+import { isStoppedByDeployment } from "../../../../manager/board/outages/maintenance.ts";
+import { volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { isStopped } from "../../../../model/task/stopped.ts";
 
 /** Saves decoding the revisions of all services for each change. */
 const routedSpecsCache = new WeakMap<Service, readonly ServiceSpec[]>();
@@ -36,6 +39,8 @@ export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): 
   const table = planRoutes(tx, settings.constraints, current && contentsOf(current), {
     pending: (stack, service) => pendingChanges(PROJECTS.get(tx, stack), service),
     routedSpecs: (service) => routedSpecs(tx, service),
+    isStopped: (service) =>
+      isStopped(service.spec) && !isStoppedByDeployment(volumeView(tx), service),
   });
   const hosts = new Set(table.routes.flatMap(({ host, http }) => (http === "only" ? [] : host)));
   return wantedProxy(

@@ -84,6 +84,7 @@ export function proxyStatus(
         .filter(({ spec }) => hasMisplacedRoute(spec))
         .map(labelProblem),
       ...certificateProblems([...reports.values()], (names) => serviceIdsOf(routes, names)),
+      ...wanted.pageless.map(pageProblem),
       ...wanted.omitted.map((certificate) => sizeProblem(certificate, routes)),
     ],
   });
@@ -128,6 +129,8 @@ function describeSettings(route: PlannedRoute, loaded: readonly ConfigContents[]
     sticky: route.stickyCookie,
     gRPC: route.hasGrpc,
     compression: route.compresses,
+    "own page": route.page,
+    maintenance: route.isStopped,
   }).flatMap(([name, value]) => (value ? name : []));
 }
 
@@ -206,6 +209,15 @@ function labelProblem({ id, spec: { annotations } }: Service): ProxyProblem {
     detail: "It is a label of the containers, but must be one of the service.",
     advice: "In a Compose file, move it from labels to deploy.labels. Otherwise:",
     command: `skein service update --route ROUTE ${annotations.name}`,
+  });
+}
+
+function pageProblem(route: PlannedRoute): ProxyProblem {
+  return makeProxyProblem({
+    key: `route-page/${routeName(route)}`,
+    serviceIds: [route.service.id],
+    title: `The page of ${routeName(route)} does not fit into the proxy's configuration`,
+    detail: "Visitors would get a plain text instead. Make the pages of the sites smaller.",
   });
 }
 

@@ -73,6 +73,8 @@ function waitReason(tx: ReadTx, outage: Outage, nowMs: number): "data" | "replac
   if (awaitedLock(view, service) || isStoppedByDeployment(view, service)) return "data";
   if (nowMs - startMsOf(tx, outage) > ABSENCE_LIMIT_MS) return undefined;
   if (cause === "restarting" || (cause === "release" && isUpdating(service))) return "replacement";
+  // After a stop or a scale to 0, no earlier task may be left.
+  if (cause === "new" && (service.specVersion?.index ?? 0) > 0) return "replacement";
   if (cause !== "hostDown" && cause !== "hostSick") return undefined;
   if (!writesStorage(service.spec.task)) return isStuck(tx, service) ? undefined : "replacement";
   return LABELS.standby.read(service.spec.annotations.labels) === "auto" ? "data" : undefined;
@@ -87,5 +89,6 @@ function isStuck(tx: ReadTx, service: Service): boolean {
 function startMsOf(tx: ReadTx, { service, nodeId }: Outage): number {
   const task = newestOf(tx.tasks.ofService(service.id));
   const node = tx.nodes.get(nodeId);
-  return Math.max(task ? createdAtMs(task) : 0, node ? timestampMs(node.meta.updatedAt) : 0);
+  const sinceMs = task ? createdAtMs(task) : timestampMs(service.meta.updatedAt);
+  return Math.max(sinceMs, node ? timestampMs(node.meta.updatedAt) : 0);
 }
