@@ -59,6 +59,7 @@ import {
   created,
 } from "../description/operation.ts";
 import { type SchemaBuilder, TEXT } from "../json/codec/schema.ts";
+import { CHECK_SUBNETS_ROUTE } from "./subnet-conflicts.ts";
 import { CHECK_PORTS_ROUTE } from "../objects/port-conflicts.ts";
 import { checkRoute } from "./check-route.ts";
 import { hostBridgeOf } from "../../model/host-bridge.ts";
@@ -112,8 +113,7 @@ export function networkRoutes({ engine, node }: Deps): readonly ApiRoute[] {
       }),
       handle: (request) => createNetwork(local, request),
     },
-    checkRoute(local),
-    CHECK_PORTS_ROUTE,
+    ...[checkRoute(local), CHECK_PORTS_ROUTE, CHECK_SUBNETS_ROUTE],
     ...(local ? [pruneRoute(local)] : []),
     {
       method: "GET",

@@ -1,5 +1,6 @@
 import {
   PortConfig_PublishMode,
+  makeFindListenersRequest,
   type PortConfig,
   type ServiceSpec,
   type Listener,
@@ -73,7 +74,7 @@ async function conflictsOfNewPorts(
   const kept = new Set(published.map(keyOf));
   const ports = all.filter((port) => port.publishedPort !== 0 && !kept.has(keyOf(port)));
   if (ports.length === 0) return [];
-  const request = { hostPorts: ports.map(({ publishedPort }) => publishedPort), taskIds: [] };
+  const request = makeFindListenersRequest({ hostPorts: ports.map((each) => each.publishedPort) });
   const found = await control(OverlaysService.FindListeners, request, signal).catch(
     ignoreUnimplemented,
   );

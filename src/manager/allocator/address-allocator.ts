@@ -110,8 +110,15 @@ export class AddressAllocator {
     id: string,
     networkId: string,
     owners: OwnerLookup,
+    fixed: readonly string[] = [],
   ): Result<readonly string[], string> {
-    return this.#allocate(networkId, owners, (pool) => pool.allocate(`${kind}/${id}`, 0));
+    const owner = `${kind}/${id}`;
+    return this.#allocate(networkId, owners, (pool) => pool.allocateExact(owner, fixed, true));
+  }
+
+  /** Returns those of `addresses` that belong to the network, in CIDR notation. */
+  addressesOn(networkId: string, addresses: readonly string[]): readonly string[] {
+    return addresses.flatMap((each) => this.#pools.get(networkId)?.inSubnet(each) ?? []);
   }
 
   /** Releases addresses that were allocated but will not be committed. */

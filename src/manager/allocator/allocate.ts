@@ -78,6 +78,10 @@ export function isServiceAllocated(service: Service, allocator: AddressAllocator
   const wanted = virtualNetworks(service, allocator);
   const networkIds = new Set(allocated?.virtualIps.map(({ networkId }) => networkId));
   if (networkIds.size !== wanted.length || !wanted.every((id) => networkIds.has(id))) return false;
+  if (LABELS.address.key in spec.annotations.labels) {
+    const kept = wanted.flatMap((id) => virtualIpsOn(service, id, allocator).kept);
+    if (kept.length !== (allocated?.virtualIps.length ?? 0)) return false;
+  }
   const ports = spec.endpoint?.ports ?? [];
   if (allocated === undefined) return ports.length === 0;
   if (!deepEqual(allocated.spec, spec.endpoint)) return false;
@@ -193,12 +197,12 @@ function allocateVirtualIps(
   const before = service.endpoint?.virtualIps ?? [];
   const allocated: Endpoint_VirtualIP[] = [];
   for (const networkId of virtualNetworks(service, allocator)) {
-    const existing = before.filter((each) => each.networkId === networkId);
-    if (existing.length > 0) {
-      allocated.push(...existing);
+    const { kept, missing } = virtualIpsOn(service, networkId, allocator);
+    if (kept.length > 0 && missing.length === 0) {
+      allocated.push(...kept);
       continue;
     }
-    const addresses = allocator.allocateFor("service", service.id, networkId, view);
+    const addresses = allocator.allocateFor("service", service.id, networkId, view, missing);
     if (!addresses.ok) {
       const fresh = allocated.filter((each) => !before.includes(each));
       for (const each of fresh) allocator.release(each.networkId, [each.addr]);
@@ -206,10 +210,32 @@ function allocateVirtualIps(
     }
     // Put IPv4 last: Docker Engine uses the last virtual IP of a network and supports only IPv4.
     for (const addr of [...addresses.value].reverse()) {
-      allocated.push(makeEndpoint_VirtualIP({ networkId, addr }));
+      const own = kept.filter((each) => isSameFamily(each.addr, addr));
+      if (own.length > 0) allocator.release(networkId, [addr]);
+      allocated.push(...(own.length > 0 ? own : [makeEndpoint_VirtualIP({ networkId, addr })]));
     }
   }
   return ok(allocated);
+}
+
+/** A fixed address replaces the other virtual IPs of its family. */
+function virtualIpsOn(
+  { spec, endpoint }: Service,
+  networkId: string,
+  allocator: AddressAllocator,
+): { readonly kept: readonly Endpoint_VirtualIP[]; readonly missing: readonly string[] } {
+  const fixed = allocator.addressesOn(
+    networkId,
+    LABELS.address.read(spec.annotations.labels) ?? [],
+  );
+  const kept = (endpoint?.virtualIps ?? [])
+    .filter((each) => each.networkId === networkId)
+    .filter(({ addr }) => fixed.includes(addr) || !fixed.some((each) => isSameFamily(each, addr)));
+  return { kept, missing: fixed.filter((each) => !kept.some(({ addr }) => addr === each)) };
+}
+
+function isSameFamily(left: string, right: string): boolean {
+  return left.includes(":") === right.includes(":");
 }
 
 function allocateAttachments(

@@ -74,7 +74,11 @@ export class NetworkPool {
   }
 
   /** Allocates all of the requested addresses or none, plus one of any other family. Errors are shown to users. */
-  allocateExact(owner: string, requested: readonly string[]): Result<readonly string[], string> {
+  allocateExact(
+    owner: string,
+    requested: readonly string[],
+    mayBeReserved = false,
+  ): Result<readonly string[], string> {
     const allocated: string[] = [];
     for (const text of requested) {
       const bitmap = this.#bitmaps.find((each) => each.inSubnet(text) !== undefined);
@@ -82,7 +86,7 @@ export class NetworkPool {
       const refusal =
         bitmap === undefined || address === undefined
           ? `address ${text} is in no subnet of network ${this.name}`
-          : bitmap.isTaken(address)
+          : bitmap.isTaken(address) && !(mayBeReserved && bitmap.isUnusedReservation(address))
             ? `address ${text} is in use on network ${this.name}`
             : this.#macRefusal(text);
       if (refusal !== undefined || address === undefined) {
@@ -107,6 +111,11 @@ export class NetworkPool {
 
   release(addresses: readonly string[]): void {
     for (const address of addresses) this.#releaseOne(address);
+  }
+
+  /** Returns the address in CIDR notation, or undefined if it is in no subnet. */
+  inSubnet(address: string): string | undefined {
+    return this.#bitmaps.map((bitmap) => bitmap.inSubnet(address)).find(Boolean);
   }
 
   isTaken(address: string): boolean {

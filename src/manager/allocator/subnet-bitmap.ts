@@ -31,6 +31,8 @@ export class SubnetBitmap {
   readonly #parsed: IpSubnet;
   /** Taken addresses outside the bitmap, which users have chosen. */
   readonly #sparse = new Set<string>();
+  /** These stay marked, so that only a service that names one gets it. The value is true while it does. */
+  readonly #reserved = new Map<string | undefined, boolean>();
   /** Offsets available for automatic allocation: `[from, to)`. */
   readonly #from: number;
   readonly #to: number;
@@ -63,6 +65,9 @@ export class SubnetBitmap {
     this.#cursor = this.#from;
     this.#freeCount = this.#to - this.#from;
     for (const address of [gateway, ...Object.values(reserved)]) this.take(address);
+    for (const address of Object.values(reserved))
+      if (this.inSubnet(address) !== this.inSubnet(gateway))
+        this.#reserved.set(this.inSubnet(address), false);
   }
 
   get freeCount(): number {
@@ -90,6 +95,7 @@ export class SubnetBitmap {
    * subnet.
    */
   take(text: string): boolean {
+    if (this.#markReserved(text, true)) return true;
     const offset = this.#offsetOf(text);
     if (offset === undefined) return this.#markSparse(text, true);
     if (!this.#isMarked(offset)) this.#cursor = Math.max(this.#cursor, offset + 1);
@@ -99,6 +105,7 @@ export class SubnetBitmap {
 
   /** Leaves the cursor in place: users who choose an address often choose the next one too. */
   takeFixed(text: string): void {
+    if (this.#markReserved(text, true)) return;
     const offset = this.#offsetOf(text);
     if (offset === undefined) this.#markSparse(text, true);
     else this.#mark(offset, true);
@@ -106,6 +113,7 @@ export class SubnetBitmap {
 
   /** Returns false if the address is outside the subnet. */
   release(text: string): boolean {
+    if (this.#markReserved(text, false)) return true;
     const offset = this.#offsetOf(text);
     if (offset === undefined) return this.#markSparse(text, false);
     this.#mark(offset, false);
@@ -117,6 +125,10 @@ export class SubnetBitmap {
     return offset === undefined
       ? this.#sparse.has(this.inSubnet(text) ?? "")
       : this.#isMarked(offset);
+  }
+
+  isUnusedReservation(text: string): boolean {
+    return this.#reserved.get(this.inSubnet(text)) === false;
   }
 
   /** Returns the address in CIDR notation, or undefined if it is not assignable in this subnet. */
@@ -131,6 +143,14 @@ export class SubnetBitmap {
     if (!address || !containsIp(this.#parsed, address)) return false;
     const offset = distanceIp(baseOf(this.#parsed), address);
     return offset !== 0 && !(this.isIpv4 && offset === 2 ** (128 - this.#parsed.prefixBits) - 1);
+  }
+
+  /** Returns false if the address is not reserved. */
+  #markReserved(text: string, isUsed: boolean): boolean {
+    const key = this.#reserved.size > 0 ? this.inSubnet(text) : undefined;
+    if (key === undefined || !this.#reserved.has(key)) return false;
+    this.#reserved.set(key, isUsed);
+    return true;
   }
 
   #markSparse(text: string, taken: boolean): boolean {

@@ -1,4 +1,5 @@
 import {
+  makeFindListenersResponse,
   makeOverlayCheck,
   type FindListenersRequest,
   type FindListenersResponse,
@@ -18,7 +19,7 @@ const QUERY_LIMIT_MS = 2000;
 /** Distinguishes the ids from those of network checks. */
 const ID_PREFIX = "listeners/";
 
-/** Asks nodes for their listening sockets. The queries travel as checks without a network. */
+/** Asks nodes for their listening sockets, and whether subnets are free. The queries travel as checks without a network. */
 export class ListenerQueries {
   readonly #store: Store;
   readonly #checks: Checks;
@@ -33,7 +34,7 @@ export class ListenerQueries {
     send: (nodeId: string, check: OverlayCheck) => boolean,
     signal: AbortSignal,
   ): Promise<FindListenersResponse> {
-    if (this.#checks.isFull) return { namespaces: [] };
+    if (this.#checks.isFull) return makeFindListenersResponse();
     const queries = this.#store.view((tx) => queriesByNode(tx, request));
     const { nodes } = await this.#checks.run(
       "",
@@ -42,14 +43,17 @@ export class ListenerQueries {
         send(nodeId, makeOverlayCheck({ id: ID_PREFIX + id, listeners: queries.get(nodeId) })),
       signal,
     );
-    const namespaces = nodes.flatMap(({ nodeId, findings }) => {
+    const all = nodes.flatMap(({ nodeId, findings }) => {
       const node = this.#store.view((tx) => tx.nodes.get(nodeId));
-      const nodeName = node ? displayName(node) : nodeId;
-      return findings
-        .filter(({ kind }) => kind === LISTENERS)
-        .map(({ subject: containerId, listeners }) => ({ nodeName, containerId, listeners }));
+      return findings.map((each) => ({ ...each, nodeName: node ? displayName(node) : nodeId }));
     });
-    return { namespaces };
+    const namespaces = all
+      .filter(({ kind }) => kind === LISTENERS)
+      .map(({ nodeName, subject, listeners }) => ({ nodeName, containerId: subject, listeners }));
+    const conflicts = all
+      .filter(({ kind }) => kind === "subnet")
+      .map(({ nodeName, detail }) => [nodeName, detail] as const);
+    return { namespaces, subnetConflicts: Object.fromEntries(conflicts) };
   }
 
   addFindings(nodeId: string, id: string, findings: readonly NetworkFinding[]): void {
@@ -60,7 +64,7 @@ export class ListenerQueries {
 
 function queriesByNode(
   tx: ReadTx,
-  { hostPorts, taskIds }: FindListenersRequest,
+  { hostPorts, taskIds, subnets }: FindListenersRequest,
 ): ReadonlyMap<string, ListenerQuery> {
   const tasks = taskIds.flatMap((id) => tx.tasks.get(id) ?? []);
   const queries = new Map<string, ListenerQuery>();
@@ -68,8 +72,8 @@ function queriesByNode(
     const containerIds = tasks
       .filter(({ nodeId }) => nodeId === node.id)
       .flatMap(({ status }) => status.container?.containerId ?? []);
-    if (isUp(node) && hostPorts.length + containerIds.length > 0)
-      queries.set(node.id, { hostPorts, containerIds });
+    if (isUp(node) && hostPorts.length + containerIds.length + subnets.length > 0)
+      queries.set(node.id, { hostPorts, containerIds, subnets });
   }
   return queries;
 }

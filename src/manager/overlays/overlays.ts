@@ -50,7 +50,7 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
     for (const listener of [...listeners]) listener(taskId);
   };
   const findListeners: Overlays["findListeners"] = async (request, signal) =>
-    term.state?.findListeners(request, signal) ?? { namespaces: [] };
+    term.state?.findListeners(request, signal) ?? { namespaces: [], subnetConflicts: {} };
   const readerRoutes = [
     serve(OverlaysService.FindListeners, (request, { signal }) => findListeners(request, signal)),
     serve(OverlaysService.Check, ({ networkId }, { signal }) =>

@@ -14,6 +14,7 @@ import { nameOf } from "../store/filters.ts";
 import type { ReadTx } from "../store/store.ts";
 import { checkAddresses } from "../validation/validate-addresses.ts";
 import { checkFeatures } from "../validation/validate-features.ts";
+import { checkFixedAddresses } from "./check-fixed-addresses.ts";
 import { checkRoutes, checkCaddyConfirms } from "../validation/validate-proxy.ts";
 import { checkReferences } from "../validation/validate-references.ts";
 import { checkRouteSettings } from "../validation/validate-route-settings.ts";
@@ -47,6 +48,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkCaddyConfirms(tx.clusters.all()[0], spec, old);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkBridges(tx, spec);
+  checkFixedAddresses(tx, id, spec, old);
   checkTaskCount(tx, spec, old);
 }
 

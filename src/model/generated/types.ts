@@ -4612,6 +4612,7 @@ export function makeNetworkFinding(fields: Partial<NetworkFinding> = {}): Networ
 export interface ListenerQuery extends Extensible {
   readonly hostPorts: readonly number[];
   readonly containerIds: readonly string[];
+  readonly subnets: readonly string[];
 }
 
 /** Creates a ListenerQuery. Omitted fields are absent or zero. */
@@ -4619,6 +4620,7 @@ export function makeListenerQuery(fields: Partial<ListenerQuery> = {}): Listener
   return {
     hostPorts: NOTHING,
     containerIds: NOTHING,
+    subnets: NOTHING,
     ...fields,
   };
 }
@@ -4644,6 +4646,7 @@ export function makeListener(fields: Partial<Listener> = {}): Listener {
 export interface FindListenersRequest extends Extensible {
   readonly hostPorts: readonly number[];
   readonly taskIds: readonly string[];
+  readonly subnets: readonly string[];
 }
 
 /** Creates a FindListenersRequest. Omitted fields are absent or zero. */
@@ -4651,18 +4654,21 @@ export function makeFindListenersRequest(fields: Partial<FindListenersRequest> =
   return {
     hostPorts: NOTHING,
     taskIds: NOTHING,
+    subnets: NOTHING,
     ...fields,
   };
 }
 
 export interface FindListenersResponse extends Extensible {
   readonly namespaces: readonly NamespaceListeners[];
+  readonly subnetConflicts: Readonly<Record<string, string>>;
 }
 
 /** Creates a FindListenersResponse. Omitted fields are absent or zero. */
 export function makeFindListenersResponse(fields: Partial<FindListenersResponse> = {}): FindListenersResponse {
   return {
     namespaces: NOTHING,
+    subnetConflicts: NO_ENTRIES,
     ...fields,
   };
 }

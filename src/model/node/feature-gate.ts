@@ -174,6 +174,12 @@ export const GATES = {
     isAddedBy: (spec, before) =>
       imageKeyOf(spec?.task) !== undefined && imageKeyOf(before?.task) === undefined,
   },
+  fixedAddresses: {
+    // An older leader would assign another address.
+    feature: FEATURES.fixedAddresses,
+    includesWorkers: false,
+    isAddedBy: addsLabel(LABELS.address),
+  },
   // An older leader would let a service leave the bridge's node.
   hostBridges: { feature: FEATURES.hostBridges, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, backups would stop without an alert.

@@ -122,6 +122,7 @@ export const FEATURES = {
   trials: sinceLevel(3, "trials of releases"),
   liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
   compressedCopies: sinceLevel(3, "compressed moves and rounds"),
+  fixedAddresses: sinceLevel(3, "fixed addresses"),
   hostBridges: sinceLevel(3, "services on a host's bridge"),
 } as const satisfies Readonly<Record<string, Feature>>;
 

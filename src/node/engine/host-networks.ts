@@ -12,6 +12,7 @@ import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
 import { HOST_DATAGRAMS } from "../../worker/network/paths/peer-datagrams.ts";
 import { NodeNetworks } from "../../worker/network/sync/node-networks.ts";
+import { findSubnetConflicts } from "../../worker/network/sync/subnet-guard.ts";
 import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
 import { machineAddresses } from "../addresses/machine.ts";
@@ -92,9 +93,10 @@ export function openNetworks(
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
   const names = createNameServer(deps, () => networks);
+  const kernel = new HostKernel(run, monitors, hostMonitors);
   const networks: NodeNetworks = new NodeNetworks({
     ...deps,
-    kernel: new HostKernel(run, monitors, hostMonitors),
+    kernel,
     engine: engine.networks,
     engineFirewall: (signal) => engine.networks.firewall(signal),
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
@@ -107,7 +109,10 @@ export function openNetworks(
   });
   return {
     networks,
-    findListeners: (query, signal) => findListeners(run, networks.pidOf, query, signal),
+    findListeners: async (query, signal) => [
+      ...(await findListeners(run, networks.pidOf, query, signal)),
+      ...(await findSubnetConflicts(kernel, query.subnets, signal)),
+    ],
     bridges: (signal) => engine.networks.list(signal),
     dnsCacheStats: () => names.cacheStats(),
     close: async () => {

@@ -17753,6 +17753,10 @@ export function writeListenerQuery(w: Writer, m: model.ListenerQuery): Writer {
     w.uint32(18);
     w.string(item);
   }
+  for (const item of m.subnets) {
+    w.uint32(26);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17761,6 +17765,7 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
   rt.checkDepth(depth);
   let hostPorts: model.ListenerQuery["hostPorts"] = rt.NOTHING;
   let containerIds: model.ListenerQuery["containerIds"] = rt.NOTHING;
+  let subnets: model.ListenerQuery["subnets"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17781,6 +17786,11 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
         (containerIds = rt.grown(containerIds)).push(r.string());
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (subnets = rt.grown(subnets)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17790,6 +17800,7 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
   return {
     hostPorts,
     containerIds,
+    subnets,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -17875,6 +17886,10 @@ export function writeFindListenersRequest(w: Writer, m: model.FindListenersReque
     w.uint32(18);
     w.string(item);
   }
+  for (const item of m.subnets) {
+    w.uint32(26);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17883,6 +17898,7 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
   rt.checkDepth(depth);
   let hostPorts: model.FindListenersRequest["hostPorts"] = rt.NOTHING;
   let taskIds: model.FindListenersRequest["taskIds"] = rt.NOTHING;
+  let subnets: model.FindListenersRequest["subnets"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17903,6 +17919,11 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
         (taskIds = rt.grown(taskIds)).push(r.string());
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (subnets = rt.grown(subnets)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17912,6 +17933,7 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
   return {
     hostPorts,
     taskIds,
+    subnets,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -17923,6 +17945,13 @@ export function writeFindListenersResponse(w: Writer, m: model.FindListenersResp
     w.uint32(10);
     writeNamespaceListeners(w.fork(), item).ldelim();
   }
+  for (const key of Object.keys(m.subnetConflicts).sort()) {
+    const item = m.subnetConflicts[key];
+    if (item === undefined) continue;
+    w.uint32(18).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17930,6 +17959,7 @@ export function writeFindListenersResponse(w: Writer, m: model.FindListenersResp
 export function readFindListenersResponse(r: Reader, end: number, depth: number): model.FindListenersResponse {
   rt.checkDepth(depth);
   let namespaces: model.FindListenersResponse["namespaces"] = rt.NOTHING;
+  let subnetConflicts: model.FindListenersResponse["subnetConflicts"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17940,6 +17970,11 @@ export function readFindListenersResponse(r: Reader, end: number, depth: number)
         (namespaces = rt.grown(namespaces)).push(readNamespaceListeners(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 2: {
+        rt.checkWire(tag, 2);
+        subnetConflicts = rt.readEntry(r, subnetConflicts, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17948,6 +17983,7 @@ export function readFindListenersResponse(r: Reader, end: number, depth: number)
   rt.checkEnd(r, end);
   return {
     namespaces,
+    subnetConflicts,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -151,6 +151,11 @@ const RECIPES = {
     files: "usr/sbin/named usr/sbin/tsig-keygen usr/bin/nsupdate usr/bin/dig",
     config: { Cmd: ["sh"] },
   },
+  unbound: {
+    packages: ["unbound"],
+    files: "usr/sbin/unbound",
+    config: { Cmd: ["unbound", "-d", "-c", "/etc/unbound.conf"] },
+  },
   keepalived: {
     packages: ["keepalived", "curl", "iproute2"],
     files: "usr/sbin/keepalived usr/bin/curl usr/bin/ip",

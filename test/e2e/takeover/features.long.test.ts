@@ -63,6 +63,7 @@ function usesOf(
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     previews: [create("--label skein.preview=pr.test"), REMOVE],
+    fixedAddresses: [create("--network fixed --label skein.address=172.30.0.9"), REMOVE],
     hostBridges: [
       "network create -d bridge --label io.skein.bridge=proxy --label io.skein.bridge-node=n1 shop_proxy",
       "network rm shop_proxy",
@@ -88,6 +89,7 @@ rigTest(
     await daemon.start();
     await skein(`init --advertise-addr ${host.address}`);
     await until("the node is ready", async () => (await skein("node ls")).includes("Ready"));
+    await skein("network create --subnet 172.30.0.0/24 fixed");
     const [stored] = /127\.0\.0\.1:2378\S+/.exec(await skein(`image push ${IMAGE}`))!;
 
     const chat = new Chat();

@@ -1,3 +1,4 @@
+import { FIXED_ADDRESSES } from "../schema/address-types.ts";
 import { internalLabel, label } from "../schema/label.ts";
 import { HOST_SUBNETS, NETWORKS, choice, durationMs } from "../schema/value-types.ts";
 import { SWITCH } from "../schema/container-types.ts";
@@ -20,6 +21,20 @@ export const NETWORKING_LABELS = {
         composeKey: "affinity",
         example: ["10m", "Send each client to the same task"],
       },
+    },
+  }),
+  address: label({
+    key: "skein.address",
+    scopes: ["service"],
+    type: FIXED_ADDRESSES,
+    description:
+      "Virtual IPs of a service with one replica, each in a subnet of one of its overlays",
+    setting: {
+      title: "Fixed addresses",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "fixedAddresses", onlyManagers: true },
+      setBy: { composeKey: "ipv4_address" },
     },
   }),
   mesh: label({

@@ -8,10 +8,10 @@ import { withOwnStorage } from "../../core/data-from/own-storage.ts";
 import { ownVolumeNames } from "../../core/data-from/plan-fill.ts";
 import { parseProjectName } from "../../core/project-name.ts";
 import { Report } from "../../core/report.ts";
+import { printFindings } from "../files/read-files.ts";
 import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { readProjectRecord } from "../project/project-client.ts";
-import { throwErrors } from "../stack/check-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { clusterName, hostPathsOf } from "./host-paths.ts";
 import { ownVolumes, type DataFromOptions, type FillFacts } from "./data-from-fill.ts";
@@ -56,7 +56,7 @@ export async function openCopy(
     report,
   );
   const model = isolated(storage.model, { project, isConnected, taken }, report);
-  throwErrors(report.errors);
+  printFindings(context, report);
   const facts = { ...storage, project, original, volumes };
   ownVolumes(held, ownVolumeNames(facts), volumes);
   const limits = isConnected

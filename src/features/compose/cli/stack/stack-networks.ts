@@ -3,6 +3,7 @@ import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import { scopedName, type ComposeModel } from "../../core/model.ts";
 import { isExternal, type ComposeNetwork } from "../../core/fields/read-resources.ts";
+import { isInSubnet } from "../../core/project/fixed-addresses.ts";
 import type { NetworkSummary } from "../../../../cli/engine-api/network.ts";
 import { nonEmpty } from "../../../../cli/spec/create-spec.ts";
 import { listStackObjects, stackLabels } from "./stack-labels.ts";
@@ -129,10 +130,14 @@ export function networkRequest(
   name: string,
   network: ComposeNetwork | undefined,
 ): object {
-  const { driver, driver_opts: options, ipam, labels } = network ?? {};
-  const pools = (ipam?.config ?? []).map(({ subnet, gateway, ip_range: range }) =>
-    omitUndefined({ Subnet: subnet, Gateway: gateway, IPRange: range }),
-  );
+  const { driver, driver_opts: options, ipam, labels, reserved = [] } = network ?? {};
+  const pools = (ipam?.config ?? []).map(({ subnet, gateway, ip_range: range }) => {
+    const own = [...reserved].filter(([, address]) => isInSubnet(address, subnet));
+    return {
+      ...omitUndefined({ Subnet: subnet, Gateway: gateway, IPRange: range }),
+      ...nonEmpty({ AuxiliaryAddresses: Object.fromEntries(own) }),
+    };
+  });
   const address = {
     ...omitUndefined({ Driver: ipam?.driver }),
     ...nonEmpty({ Config: pools, Options: Object.fromEntries(ipam?.options ?? []) }),

@@ -14,6 +14,7 @@ import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { mountsAny } from "../../core/project/volume-names.ts";
+import { BRIDGE_NAME } from "../../core/project/networks.ts";
 import { listNames } from "../../../../base/text.ts";
 import { containersOn, projectOf } from "./network-members.ts";
 
@@ -70,7 +71,32 @@ async function checkNetworks(
     const isReplaced = isUsed && !stored && !isExternal(network) && namesakes.length > 0;
     const problem = isReplaced ? await neighbourProblem(client, stack, name) : undefined;
     if (problem !== undefined) report.error(network.at, `networks.${key}`, problem);
+    for (const text of isUsed && !stored ? await subnetProblems(client, network, namesakes) : [])
+      report.error(keyAt(network, "ipam"), `networks.${key}.ipam`, text);
   }
+}
+
+/** Files with fixed addresses often choose a range that Docker also gives to its bridges. Those in `replaced` will be gone. */
+async function subnetProblems(
+  client: EngineClient,
+  { reserved, ipam }: ComposeNetwork,
+  replaced: readonly StoredNetwork[],
+): Promise<readonly string[]> {
+  const subnets = (ipam?.config ?? []).flatMap(({ subnet }) => subnet ?? []).join();
+  if (!reserved || subnets === "") return [];
+  // An earlier release refuses the addresses later.
+  const conflicts = await client
+    .get<Labels>("/swarm/check-subnets", { subnets })
+    .catch(ignoreNotFound);
+  const devices = replaced.map(
+    ({ Id, Options }) => Options?.[BRIDGE_NAME] ?? `br-${Id.slice(0, 12)}`,
+  );
+  return Object.entries(conflicts ?? {})
+    .filter(([, reason]) => !devices.some((device) => reason.endsWith(` ${device}`)))
+    .map(
+      ([node, reason]) =>
+        `on ${node}, ${reason}: if that is an unused network in its docker network ls, remove it. Otherwise choose another subnet, and addresses in it`,
+    );
 }
 
 /** The engine would refuse to remove the local network, after an adoption has stopped the site. */

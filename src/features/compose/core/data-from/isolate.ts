@@ -7,6 +7,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { isExternal, type ComposeNetwork } from "../fields/read-resources.ts";
 import { keyAt } from "../fields/read.ts";
 import { scopedName } from "../model.ts";
+import { fixedAddressesOf } from "../project/fixed-addresses.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import type { Report } from "../report.ts";
 import { serviceLabelsOf } from "../up/service-labels.ts";
@@ -17,7 +18,7 @@ export const OVERRIDE = "change it for the project copy in a second file (-f)";
 /** Each also stands for the settings below it. */
 const DROPPED = [
   ...[LABELS.standby, LABELS.history, LABELS.backupMethod, LABELS.volumeGroup],
-  ...[LABELS.confirm, LABELS.runOn, LABELS.entryWait],
+  ...[LABELS.confirm, LABELS.runOn, LABELS.entryWait, LABELS.address],
 ];
 /** Another proxy would send the original's visitors to the copy. */
 const FOREIGN_ROUTE = /^(?:traefik\.|caddy(?:$|[._]))/;
@@ -46,6 +47,7 @@ export function isolated(model: ProjectModel, isolation: Isolation, report: Repo
   const networks = new Map(model.networks);
   for (const [key, service] of model.services) {
     checkConfined(service, `services.${key}`, model, report);
+    warnOfAddresses(service, `services.${key}`, model, report);
     services.set(key, isolatedService(service, isolation));
     if (!service.networks?.size && !networks.has("default"))
       networks.set("default", { at: service.at });
@@ -86,6 +88,31 @@ function checkConfined(
       `${path}.${key}`,
       `gives a project copy access to its host: ${OVERRIDE}`,
     );
+}
+
+/** The copy's networks have other subnets. */
+function warnOfAddresses(
+  service: ProjectService,
+  path: string,
+  { services }: ProjectModel,
+  report: Report,
+): void {
+  const fixed = [...services.values()].flatMap(fixedAddressesOf).map(({ address }) => address);
+  const texts = {
+    dns: service.dns,
+    extra_hosts: service.extra_hosts?.flat(),
+    environment: [...(service.environment?.values() ?? [])],
+    command: service.command,
+  };
+  for (const [key, values = []] of Object.entries(texts)) {
+    const words = values.flatMap(
+      (each) => each?.match(/\d+(?:\.\d+){3}|[\da-f]*:[\da-f:]+/g) ?? [],
+    );
+    const address = fixed.find((each) => words.includes(each));
+    if (address === undefined) continue;
+    const message = `names ${address}, but a project copy has no fixed addresses: ${OVERRIDE}`;
+    report.warn(keyAt(service, key), `${path}.${key}`, message);
+  }
 }
 
 function isolatedService(service: ProjectService, { taken }: Isolation): ProjectService {

@@ -74,7 +74,10 @@ const secretOrConfig = record({
   driver_opts: mapOf(text),
 });
 
-export type ComposeNetwork = NonNullable<ReadResult<typeof network>>;
+export type ComposeNetwork = NonNullable<ReadResult<typeof network>> & {
+  /** The fixed addresses of a project's services. No key of the network sets it. */
+  readonly reserved?: ReadonlyMap<string, string>;
+};
 export type ComposeVolume = NonNullable<ReadResult<typeof volume>>;
 export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>> & {
   /** The contents of a path that travels with a project. No Compose key sets it. */

@@ -53,43 +53,51 @@ export type FileUse = NonNullable<ReadResult<typeof fileUse>>;
 
 const ADDRESS_HINT = "addresses are assigned by the swarm: connect by service name";
 
+const USE_FIELDS = { aliases: list(text), driver_opts: mapOf(text) };
+const IGNORED_USE_KEYS = {
+  link_local_ips: ADDRESS_HINT,
+  mac_address: ADDRESS_HINT,
+  priority: "networks of a task have no order: remove it",
+  gw_priority: "networks of a task have no order: set internal: true on those that need no gateway",
+  interface_name: "interfaces are named by the engine: select one by its subnet",
+};
+const STACK_HINT = "only skein up keeps a fixed address: use it, or connect by service name";
+
+const stackNetworkUse = record(USE_FIELDS, {
+  ignored: { ipv4_address: STACK_HINT, ipv6_address: STACK_HINT, ...IGNORED_USE_KEYS },
+});
+
 const networkUse = record(
-  { aliases: list(text), driver_opts: mapOf(text) },
-  {
-    ignored: {
-      ipv4_address: ADDRESS_HINT,
-      ipv6_address: ADDRESS_HINT,
-      link_local_ips: ADDRESS_HINT,
-      mac_address: ADDRESS_HINT,
-      priority: "networks of a task have no order: remove it",
-      gw_priority:
-        "networks of a task have no order: set internal: true on those that need no gateway",
-      interface_name: "interfaces are named by the engine: select one by its subnet",
-    },
-  },
+  { ...USE_FIELDS, ipv4_address: text, ipv6_address: text },
+  { ignored: IGNORED_USE_KEYS },
 );
 
 /** Reads a list of network names, or a map from names to attachment options. */
-const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, context) => {
-  const uses = new Map<string, NetworkUse>();
-  if (node.kind === "list") {
-    for (const [index, item] of node.items.entries()) {
-      const name = text(item, childContext(context, index));
-      if (name !== undefined) uses.set(name, { at: item.at });
+function networksWith(readUse: Read<NetworkUse>): Read<ReadonlyMap<string, NetworkUse>> {
+  return (node, context) => {
+    const uses = new Map<string, NetworkUse>();
+    if (node.kind === "list") {
+      for (const [index, item] of node.items.entries()) {
+        const name = text(item, childContext(context, index));
+        if (name !== undefined) uses.set(name, { at: item.at });
+      }
+      return uses;
+    }
+    if (node.kind !== "map") {
+      context.report.error(node.at, context.path, "must be a list of networks, or a map of them");
+      return undefined;
+    }
+    for (const [name, { keyAt, value }] of node.entries) {
+      const isBare = value.kind === "scalar" && value.value === null;
+      const use = isBare ? { at: keyAt } : readUse(value, childContext(context, name));
+      if (use) uses.set(name, use);
     }
     return uses;
-  }
-  if (node.kind !== "map") {
-    context.report.error(node.at, context.path, "must be a list of networks, or a map of them");
-    return undefined;
-  }
-  for (const [name, { keyAt, value }] of node.entries) {
-    const isBare = value.kind === "scalar" && value.value === null;
-    const use = isBare ? { at: keyAt } : networkUse(value, childContext(context, name));
-    if (use) uses.set(name, use);
-  }
-  return uses;
-};
+  };
+}
+
+const networks = networksWith(stackNetworkUse);
+export const projectNetworks = networksWith(networkUse);
 
 export type NetworkUse = NonNullable<ReadResult<typeof networkUse>>;
 

@@ -1,6 +1,7 @@
 import { cut } from "../../../../cli/notation/key-value.ts";
 import type { ComposeNetwork } from "../fields/read-resources.ts";
 import { keyAt } from "../fields/read.ts";
+import { reservationsOn } from "./fixed-addresses.ts";
 import type { ProjectModel, ProjectService } from "./project-service.ts";
 import type { Translation, TranslationContext } from "./translation.ts";
 import type { Report } from "../report.ts";
@@ -85,6 +86,7 @@ function checkLinks(service: ProjectService, { model, path, report }: Translatio
   }
 }
 
+export const BRIDGE_NAME = "com.docker.network.bridge.name";
 /** Options of the bridge driver that an overlay network also satisfies. */
 const BRIDGE_DEFAULTS: Readonly<Record<string, string>> = {
   "com.docker.network.bridge.enable_icc": "true",
@@ -109,11 +111,20 @@ export function translateNetworks(
       option.startsWith("com.docker.network.bridge.");
     for (const [option, value] of driver === "bridge" ? options : []) {
       if (!isBridgeOption(option) || BRIDGE_DEFAULTS[option] === value) continue;
+      if (option === BRIDGE_NAME) {
+        const message = `${option} is ignored, because each node names its own interface: check firewall rules that use ${value}`;
+        report.warn(keyAt(network, "driver_opts"), `networks.${key}.driver_opts`, message);
+        continue;
+      }
       const remedy = `${option} needs a bridge on one host. Remove it: internal: true isolates a network, and ports take a host address`;
       report.unsupported(keyAt(network, "driver_opts"), `networks.${key}.driver_opts`, remedy);
     }
     const others = new Map([...options].filter(([option]) => !isBridgeOption(option)));
-    translated.set(key, driver === "bridge" ? { ...rest, driver_opts: others } : network);
+    const reserved = reservationsOn(key, services);
+    translated.set(key, {
+      ...(driver === "bridge" ? { ...rest, driver_opts: others } : network),
+      ...(reserved.size > 0 && { reserved }),
+    });
   }
   for (const [name, { at, network_mode: mode }] of services) {
     if (mode === "host") translated.set(HOST_NETWORK, { at, name: "host", external: { at } });

@@ -7,7 +7,7 @@ import {
   RESERVATION_FIELDS,
   RESTART_FIELDS,
 } from "../fields/read-deploy.ts";
-import { SERVICE_FIELDS } from "../fields/read-service.ts";
+import { SERVICE_FIELDS, projectNetworks } from "../fields/read-service.ts";
 import {
   choice,
   flag,
@@ -76,6 +76,7 @@ export const projectService = record(
     pull_policy: text,
     pull_refresh_after: text,
     ports: projectPorts,
+    networks: projectNetworks,
     expose: list(text),
     container_name: text,
     links: list(text),

@@ -1,4 +1,5 @@
 import { translateBuild } from "./image.ts";
+import { translateAddresses } from "./fixed-addresses.ts";
 import { translateHooks } from "./hooks.ts";
 import { translateJob } from "./jobs.ts";
 import { translateAliases, translateNetworkMode } from "./networks.ts";
@@ -18,6 +19,7 @@ const TRANSLATIONS: readonly Translation[] = [
   translatePlatform,
   translateNetworkMode,
   translateAliases,
+  translateAddresses,
   translateAnonymousVolumes,
   translateEntrypoint,
   translateHealthcheck,

@@ -134,7 +134,7 @@ function mayBeScript(service: ProjectService): boolean {
   );
 }
 
-/** True if an old and a new task compete for nothing: no files, host ports, devices or last slots. */
+/** True if an old and a new task compete for nothing: no files, addresses, host ports, devices or last slots. */
 function canOverlap(service: ProjectService): boolean {
   const { volumes = [], ports = [], devices = [], gpus = [], networks, deploy } = service;
   const { placement, resources } = deploy ?? {};
@@ -144,6 +144,7 @@ function canOverlap(service: ProjectService): boolean {
     service.network_mode !== "host" &&
     networks?.has("host") !== true &&
     !isAtMostOne(serviceLabelsOf(service)) &&
+    !LABELS.address.isSet(serviceLabelsOf(service)) &&
     devices.length + gpus.length === 0 &&
     placement?.max_replicas_per_node === undefined &&
     resources?.reservations === undefined

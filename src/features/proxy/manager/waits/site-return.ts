@@ -1,6 +1,10 @@
 import { outageOf } from "../../../../manager/orchestrator/health/service-outage.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
-import type { Service, Task } from "../../../../model/generated/types.ts";
+import {
+  makeFindListenersRequest,
+  type Service,
+  type Task,
+} from "../../../../model/generated/types.ts";
 import { isLoopback } from "../../../../model/node/listeners.ts";
 import { isProbed } from "../../../../model/proxy/probes.ts";
 import { redirectOf, routeName, routesOf } from "../../../../model/proxy/routes.ts";
@@ -69,7 +73,8 @@ export async function untilReturned(
           (id) => tx.tasks.ofService(id).find((task) => answers(tx, task))?.id ?? [],
         ),
       );
-      const { namespaces } = await probes.findListeners({ hostPorts: [], taskIds }, signal);
+      const request = makeFindListenersRequest({ taskIds });
+      const { namespaces } = await probes.findListeners(request, signal);
       return namespaces.every((each) => !each.containerId || !each.listeners.every(isLoopback));
     });
     if (isOwn && past === "unknown") return;

@@ -179,7 +179,12 @@ const REFUSALS: readonly (readonly [file: string, message: RegExp])[] = [
   ],
   [
     web("networks: {default: {ipv4_address: 10.0.0.2}}"),
-    /ipv4_address: is not supported: .*connect by service name/,
+    /ipv4_address: is in no subnet of its network: add one to networks.default.ipam.config/,
+  ],
+  [web("networks: {default: {ipv6_address: 10.0.0.2}}"), /ipv6_address: must be an IPv6 address/],
+  [
+    web("networks: {default: {ipv4_address: 10.0.0.2}}", "networks: {default: {driver: macvlan}}"),
+    /ipv4_address: needs an overlay/,
   ],
   [
     web("", "networks: {default: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"),
