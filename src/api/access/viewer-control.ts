@@ -49,6 +49,7 @@ const PUBLIC = [
     ExplanationsService.Explain,
     ImagesService.List,
     KeptImagesService.List,
+    KeptImagesService.CheckTag,
     ProxyService.GetStatus,
   ],
   ...[VolumesService.Measure, VolumesService.ListPoints, JobsService.List, EntryService.GetStatus],

@@ -1,3 +1,4 @@
+import type { TagFindings } from "../../model/images/tag-checks.ts";
 import type { BoardManager, Problem } from "../../model/board/messages.ts";
 import type {
   Network,
@@ -49,6 +50,7 @@ export interface Facts extends SiteFacts<ReadTx> {
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];
   incidents?(tx: ReadTx): readonly Incident[];
+  tags?(tx: ReadTx): TagFindings;
   isPreview?(tx: ReadTx, stack: string): boolean;
   writerPause(tx: ReadTx): WriterPause | undefined;
   image(tx: ReadTx, key: string): StoredImage | undefined;

@@ -32,6 +32,7 @@ import { backupProblems } from "./problems/backup-problems.ts";
 import { failoverNotices, loneNodeNotices, standbyProblems } from "./problems/standby-problems.ts";
 import { writerProblems } from "./problems/writer-problems.ts";
 import { leftoverNotices } from "./problems/leftover-notices.ts";
+import { newerImageNotices } from "./problems/newer-images.ts";
 import { survivorProblems } from "./problems/survivor-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
@@ -89,6 +90,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
       ...failovers.map((each) => failoverNotice(situation, each)),
       ...lead.notices,
       ...leftoverNotices(situation),
+      ...newerImageNotices(situation),
       ...loneNodeNotices(situation),
     ],
   };

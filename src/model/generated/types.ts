@@ -3868,6 +3868,54 @@ export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {
   };
 }
 
+export interface CheckTagRequest extends Extensible {
+  readonly source: string;
+  readonly registryAuth: string;
+}
+
+/** Creates a CheckTagRequest. Omitted fields are absent or zero. */
+export function makeCheckTagRequest(fields: Partial<CheckTagRequest> = {}): CheckTagRequest {
+  return {
+    source: "",
+    registryAuth: "",
+    ...fields,
+  };
+}
+
+export interface TagCheck extends Extensible {
+  readonly digest: string;
+  readonly platforms: string;
+  readonly movedMs: number;
+  readonly failedMs: number;
+  readonly error: string;
+}
+
+/** Creates a TagCheck. Omitted fields are absent or zero. */
+export function makeTagCheck(fields: Partial<TagCheck> = {}): TagCheck {
+  return {
+    digest: "",
+    platforms: "",
+    movedMs: 0,
+    failedMs: 0,
+    error: "",
+    ...fields,
+  };
+}
+
+export interface TagCheckTimes extends Extensible {
+  readonly checkedMs: number;
+  readonly newsMs: number;
+}
+
+/** Creates a TagCheckTimes. Omitted fields are absent or zero. */
+export function makeTagCheckTimes(fields: Partial<TagCheckTimes> = {}): TagCheckTimes {
+  return {
+    checkedMs: 0,
+    newsMs: 0,
+    ...fields,
+  };
+}
+
 export interface KeptImage extends Extensible {
   readonly owner: string;
   readonly source: string;

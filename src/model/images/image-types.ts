@@ -48,3 +48,10 @@ export interface KeptImageJson extends Pick<
   /** Why there is no copy. Empty also during the first attempt. */
   readonly Problem: string;
 }
+
+export const CHECK_TAG_PATH = "/skein/check-tag";
+
+export interface TagCheckJson {
+  readonly Digest: string;
+  readonly Moved: boolean;
+}

@@ -59,3 +59,8 @@ export function isAutomaticAlias(stack: string, serviceName: string, alias: stri
   const key = serviceName.slice(stack.length + 1);
   return [key, `${stack}-${key}-1`, `${stack}_${key}_1`].includes(alias);
 }
+
+/** Returns the key of the service that a `pre_start` job belongs to, or `key` itself for any other. */
+export function ownerOfStep(key: string): string {
+  return key.replace(/-pre-start-\d+$/, "");
+}

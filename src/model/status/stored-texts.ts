@@ -132,6 +132,8 @@ export function restartNoteIn({ state, message }: TaskStatus): string | undefine
 export const isRestarting = (status: TaskStatus): boolean => restartNoteIn(status) !== undefined;
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
 export const reportsTimeout = (error = ""): boolean => error.includes("No answer within ");
+export const reportsRateLimit = (error: string): boolean => error.includes("HTTP 429");
+export const reportsNotFound = (error: string): boolean => error.includes("HTTP 404");
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const reportsNoRoom = (error: string, host: string): boolean =>
   ` ${error}`.includes(` ${host}: its disk has no room`);

@@ -2,6 +2,7 @@
 
 import { listNames, textBefore } from "../../base/text.ts";
 import { NO_LEADER_KEY } from "../../manager/board/problems/cluster-problems.ts";
+import { NEWER_IMAGES_KEY } from "../../manager/board/problems/newer-images.ts";
 import { isFailoverKey } from "../../manager/board/problems/standby-problems.ts";
 import type { BoardSite, Problem, Summary } from "../../model/board/messages.ts";
 import { adviceLines, affects, failingSites } from "../../model/board/problem-text.ts";
@@ -52,7 +53,7 @@ export function siteIn(key: string): string | undefined {
 
 /** True for a topic that has no end to post. */
 export function isPastEvent(key: string): boolean {
-  return isFailoverKey(key) || key.startsWith(PAST_OUTAGE);
+  return isFailoverKey(key) || key.startsWith(PAST_OUTAGE) || key === NEWER_IMAGES_KEY;
 }
 
 export function chatTopics(findings: Findings): readonly Topic[] {
@@ -116,7 +117,7 @@ function siteTopic(site: BoardSite, causes: readonly Problem[], { outages = [] }
 
 function problemTopic(problem: Problem, { sites = [], outages = [] }: Findings): Topic {
   if (problem.key === NO_LEADER_KEY) return noLeaderTopic(problem, sites);
-  if (isFailoverKey(problem.key)) return problem;
+  if (isPastEvent(problem.key)) return problem;
   // The title changes when a late copy turns out to be missing or damaged.
   if (kindOf(problem) === "standby")
     return { ...problem, waitMs: LASTING_MS, isDaily: true, stage: problem.title };

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readCheckOutput } from "../../api/board/task-engine.ts";
 import { memoize } from "../../base/object/memoize.ts";
 import { logLines } from "../../api/board/log-lines.ts";
+import { tagFindings } from "../../manager/replicated-store/records/tag-checks.ts";
 import { PREVIEWS } from "../../manager/access/token-records.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
@@ -90,6 +91,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     volumes: volumeView,
     backups: backupRecords,
     incidents: incidentsOf,
+    tags: tagFindings,
     isPreview: (tx, stack) => PREVIEWS.get(tx, stack) !== undefined,
     writerPause,
     jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),

@@ -7,6 +7,8 @@ import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
 import type { FoundRisk, RiskView } from "../../manager/board/risks/risk-view.ts";
 import { oldCopyAdvice } from "../../manager/board/risks/old-copy-advice.ts";
+import { newerImageAdvice } from "../../manager/board/problems/newer-images.ts";
+import { tagFindings } from "../../manager/replicated-store/records/tag-checks.ts";
 import { upkeepAdvice } from "../../manager/board/risks/upkeep-advice.ts";
 import { watchingAdvice } from "../../manager/board/risks/watching-advice.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
@@ -143,6 +145,7 @@ export class Reports {
       ),
       ...alertRisks(view, alertFacts(view.tx)),
       ...oldCopyAdvice(view),
+      ...newerImageAdvice(tagFindings(view.tx)),
       ...upkeepAdvice(view.tx),
       ...watchingAdvice(view, alertsOf(view.tx).pingUrl !== ""),
     ]);

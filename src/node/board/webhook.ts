@@ -1,5 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import { retryAfterMs } from "../../base/notation/retry-after.ts";
+import { NEWER_IMAGES_KEY } from "../../manager/board/problems/newer-images.ts";
 import type { AlertOutcome, AnnouncedProblem, Incident } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
@@ -71,7 +72,9 @@ export async function runWebhook(
       if (shared && !wasLeading) notices.inherit(shared.problems, nowMs, clock.wallMs(), repeats);
       wasLeading = shared !== undefined;
       const past = chat && shared ? pastOutages(chat.incidents(), clock.wallMs()) : [];
-      notices.observe(chat ? [...chatTopics(reading), ...past] : problems, covers, nowMs);
+      // A program may raise an alarm for each post.
+      const alerts = problems.filter(({ key }) => key !== NEWER_IMAGES_KEY);
+      notices.observe(chat ? [...chatTopics(reading), ...past] : alerts, covers, nowMs);
       const next = notices.take(nowMs);
       if (next) {
         const post = chat ? chatPost(cluster, next, sites) : problemPost(cluster, next);

@@ -24,6 +24,7 @@ import type { Cleanup } from "../../worker/engine/disks/cleanup.ts";
 import type { UnaryMethod } from "../../system/rpc.ts";
 import { askManagers, otherManagers } from "./ask-managers.ts";
 import { ImagesAhead } from "../../features/images/node/keep/images-ahead.ts";
+import type { CompareTag } from "../../features/images/manager/tag-checks.ts";
 import type { Capture } from "../../features/images/node/keep/keeper.ts";
 
 const FIRST_PRUNE_MS = 60_000;
@@ -78,6 +79,18 @@ export class NodeImages implements ImageStoreAccess {
     const { clock, member } = this.#deps;
     const deps = { clock, http: this.#http, pulls: this.#pulls, disks: () => member().disks() };
     return capture(deps, job, target, signal);
+  };
+
+  readonly compareTag: CompareTag = async (query, signal) => {
+    const [{ compareTag }, { RegistryClient }, info] = await Promise.all([
+      import("../../features/images/node/keep/compare-tag.ts"),
+      import("../../features/images/node/keep/registry-client.ts"),
+      this.#http.call({ path: "/info" }, signal),
+    ]);
+    return compareTag(
+      await RegistryClient.open(query.source, query.registryAuth, info, signal),
+      query,
+    );
   };
 
   withAccess(pull: (registryAuth: string) => Promise<void>): Promise<void> {

@@ -6,12 +6,13 @@ import type { CreateReconciler } from "../../manager/leader/leader.ts";
 import { projectCalls } from "../../features/compose/manager/project-calls.ts";
 import type { Route } from "../../system/rpc.ts";
 import { keptImageCalls } from "../../features/images/manager/kept-calls.ts";
+import { tagCheckCall, type TagCheckDeps } from "../../features/images/manager/tag-checks.ts";
 import { endedPreviews } from "../../features/compose/manager/ended-previews.ts";
 import { releaseTrials } from "../../features/compose/manager/trials.ts";
 
 /** Lists the features' calls that need only the store. `ManagerServices` lists those with state of their own. */
-export function featureCalls(deps: ControlDeps): readonly Route[] {
-  return [...projectCalls(deps), ...imageCalls(deps), ...keptImageCalls(deps)];
+export function featureCalls(deps: ControlDeps & TagCheckDeps): readonly Route[] {
+  return [...projectCalls(deps), ...imageCalls(deps), ...keptImageCalls(deps), tagCheckCall(deps)];
 }
 
 export const FEATURE_LOOPS: readonly CreateReconciler[] = [

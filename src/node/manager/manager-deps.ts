@@ -15,6 +15,7 @@ import type { InitialObjects } from "./initial-objects.ts";
 import type { Backups } from "../../features/backups/manager/backups.ts";
 import type { StandbyFeature } from "../standby/lazy-standbys.ts";
 import type { MachineIdentity } from "../state/machine-identity.ts";
+import type { CompareTag } from "../../features/images/manager/tag-checks.ts";
 import type { Capture } from "../../features/images/node/keep/keeper.ts";
 import type { AlertOutcome, AlertRequest } from "../../model/generated/types.ts";
 import type { HistoryFiles } from "../../system/storage/history-files.ts";
@@ -22,6 +23,7 @@ import type { HistoryFiles } from "../../system/storage/history-files.ts";
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
   readonly captureImage?: Capture | undefined;
+  readonly compareTag?: CompareTag | undefined;
   readonly directory: MemberFiles;
   readonly transport: RpcTransport;
   readonly timing: RaftTiming;

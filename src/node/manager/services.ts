@@ -52,6 +52,7 @@ import type { LeaderLink } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
 import type { ManagerDeps } from "./manager-deps.ts";
 import { ImageReplica } from "../../features/images/node/store/replica.ts";
+import { runTagChecks } from "../../features/images/manager/tag-checks.ts";
 import { Autoscaler } from "../../manager/leader/automation/autoscaler.ts";
 import { changeCalls } from "../../features/plans/node/change-calls.ts";
 import { loadCalls, rebalanceCalls } from "../../manager/control-api/services/balancing.ts";
@@ -220,6 +221,7 @@ export class ManagerServices {
       ),
       loop("dead-managers", (signal) => runDeadManagers(deps, signal)),
       loop("proxy", (signal) => runLazyProxy(this.#proxyDeps(), signal)),
+      ...(deps.compareTag ? [loop("images", (signal) => runTagChecks(deps, signal))] : []),
       loop("stalls", (signal) => this.stalls.run(signal)),
     ];
   }

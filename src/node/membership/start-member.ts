@@ -104,7 +104,7 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
-    captureImage: images?.capture,
+    ...(images && { captureImage: images.capture, compareTag: images.compareTag }),
     engine,
     pools,
     checks,

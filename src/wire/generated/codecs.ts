@@ -14891,6 +14891,180 @@ export function readReplicationProgress(r: Reader, end: number, depth: number): 
 
 export const ReplicationProgressCodec: Codec<model.ReplicationProgress> = rt.codec("ReplicationProgress", writeReplicationProgress, readReplicationProgress);
 
+export function writeCheckTagRequest(w: Writer, m: model.CheckTagRequest): Writer {
+  if (m.source !== "") {
+    w.uint32(10);
+    w.string(m.source);
+  }
+  if (m.registryAuth !== "") {
+    w.uint32(18);
+    w.string(m.registryAuth);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCheckTagRequest(r: Reader, end: number, depth: number): model.CheckTagRequest {
+  rt.checkDepth(depth);
+  let source: model.CheckTagRequest["source"] = "";
+  let registryAuth: model.CheckTagRequest["registryAuth"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    source,
+    registryAuth,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CheckTagRequestCodec: Codec<model.CheckTagRequest> = rt.codec("CheckTagRequest", writeCheckTagRequest, readCheckTagRequest);
+
+export function writeTagCheck(w: Writer, m: model.TagCheck): Writer {
+  if (m.digest !== "") {
+    w.uint32(10);
+    w.string(m.digest);
+  }
+  if (m.platforms !== "") {
+    w.uint32(18);
+    w.string(m.platforms);
+  }
+  if (m.movedMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.movedMs);
+  }
+  if (m.failedMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.failedMs);
+  }
+  if (m.error !== "") {
+    w.uint32(42);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTagCheck(r: Reader, end: number, depth: number): model.TagCheck {
+  rt.checkDepth(depth);
+  let digest: model.TagCheck["digest"] = "";
+  let platforms: model.TagCheck["platforms"] = "";
+  let movedMs: model.TagCheck["movedMs"] = 0;
+  let failedMs: model.TagCheck["failedMs"] = 0;
+  let error: model.TagCheck["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        digest = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        platforms = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        movedMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        failedMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    digest,
+    platforms,
+    movedMs,
+    failedMs,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TagCheckCodec: Codec<model.TagCheck> = rt.codec("TagCheck", writeTagCheck, readTagCheck);
+
+export function writeTagCheckTimes(w: Writer, m: model.TagCheckTimes): Writer {
+  if (m.checkedMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.checkedMs);
+  }
+  if (m.newsMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.newsMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTagCheckTimes(r: Reader, end: number, depth: number): model.TagCheckTimes {
+  rt.checkDepth(depth);
+  let checkedMs: model.TagCheckTimes["checkedMs"] = 0;
+  let newsMs: model.TagCheckTimes["newsMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        checkedMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        newsMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    checkedMs,
+    newsMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TagCheckTimesCodec: Codec<model.TagCheckTimes> = rt.codec("TagCheckTimes", writeTagCheckTimes, readTagCheckTimes);
+
 export function writeKeptImage(w: Writer, m: model.KeptImage): Writer {
   if (m.owner !== "") {
     w.uint32(10);

@@ -626,6 +626,13 @@ export const KeptImagesService = {
     response: codecs.ImageResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.MissingImages, model.ImageResponse>,
+  CheckTag: {
+    path: "/skein.v1.KeptImages/CheckTag",
+    kind: "unary",
+    request: codecs.CheckTagRequestCodec,
+    response: codecs.TagCheckCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CheckTagRequest, model.TagCheck>,
 } as const;
 
 export const ImageCopiesService = {

@@ -44,6 +44,7 @@ import {
 import type { PushLine } from "../../../model/images/image-types.ts";
 import { buildsRoute } from "./builds.ts";
 import { KEPT_IMAGES_ROUTE } from "./kept-images.ts";
+import { CHECK_TAG_ROUTE } from "./tag-checks.ts";
 import { matchesPattern } from "../../../model/access/rules/patterns.ts";
 
 const PROGRESS_MS = 250;
@@ -73,6 +74,7 @@ const PUSH_ANSWERS = sends("One JSON object per line: Progress, and finally Push
 export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   return [
     KEPT_IMAGES_ROUTE,
+    CHECK_TAG_ROUTE,
     buildsRoute(deps.node),
     {
       method: "GET",

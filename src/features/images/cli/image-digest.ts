@@ -3,6 +3,8 @@ import { isOlder } from "../../../rpc/engine-api/version.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
+import { CHECK_TAG_PATH, type TagCheckJson } from "../../../model/images/image-types.ts";
+import { ignoreFailure } from "./inspect-image.ts";
 import { hasDigest, type Pin } from "../../../model/images/pins.ts";
 
 /** From this API version on, the client resolves image digests instead of the daemon. */
@@ -109,4 +111,18 @@ export function digestWarning(image: string): string {
     `Each node will access ${image} independently,\npossibly leading to different nodes running ` +
     "different\nversions of the image.\n"
   );
+}
+
+/** True if `latest` differs from `pinned` only for platforms that no node has. Any failure means false. */
+export async function isSameOnNodes(
+  { client }: RegistryContext,
+  pinned: Pin,
+  latest: Pin,
+  headers: Readonly<Record<string, string>>,
+): Promise<boolean> {
+  const query = { reference: pinned.reference };
+  const check = await client
+    .post<TagCheckJson>(CHECK_TAG_PATH, undefined, { query, headers })
+    .catch(ignoreFailure);
+  return check?.Moved === false && latest.reference.endsWith(`@${check.Digest}`);
 }

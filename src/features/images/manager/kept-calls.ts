@@ -61,7 +61,7 @@ export function keptImageCalls({ store, clock, members }: ControlDeps): readonly
 }
 
 /** Registries and workers choose these texts, and terminals show them. */
-function storable(error: string): string {
+export function storable(error: string): string {
   return shortened(error, MAX_ERROR_CHARS)
     .replace(/\p{Cc}/gu, " ")
     .replace(/\.$/, "");

@@ -43,6 +43,8 @@ const COUNTS_FROM = {
   unconfirmed: NEVER,
   "old-copy": NEVER,
   "plain-dns": NEVER,
+  "newer-image": NEVER,
+  "unchecked-images": NEVER,
   grace: NEVER,
   reboots: NEVER,
   "live-restore": NEVER,

@@ -25,7 +25,7 @@ const DEPLOYER_CHANGES = [
   /^POST \/(services|secrets|configs|networks)\/create$/,
   /^POST \/(services|secrets|configs)\/[^/]+\/update$/,
   /^POST \/services\/[^/]+\/(rollback|promote)$/,
-  /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/(run|renew)|images\/archive))$/,
+  /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/(run|renew)|images\/archive|check-tag))$/,
   /^POST \/skein\/projects\/[^/]+\/(lock|update|point|await-standbys|cutover|releases\/[^/]+\/rewind)$/,
   /^DELETE \/((services|secrets|configs|networks|skein\/volumes)\/[^/]+|skein\/images\/.+)$/,
 ];

@@ -97,6 +97,20 @@ export const CLUSTER_LABELS = {
       option: { flag: "keep-images", example: ["20g", "Give the kept images more space"] },
     },
   }),
+  checkImages: label({
+    key: "skein.images.check",
+    scopes: ["cluster"],
+    type: choice("on", "off"),
+    default: "on",
+    description: "Ask the registries once a day whether the tags of the projects have moved",
+    setting: {
+      title: "Image checks",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: "managers",
+      option: { flag: "check-images", example: ["off", "Stop asking registries for newer images"] },
+    },
+  }),
   keepLogs: label({
     key: "skein.logs.keep",
     scopes: ["cluster"],

@@ -18,6 +18,7 @@ import {
   isStoredImage,
   splitReference,
 } from "../../../../model/images/reference.ts";
+import { isPinnedTag } from "../../../../model/images/tag-checks.ts";
 import { ignoreFailure, inspectOnManager } from "../../../images/cli/inspect-image.ts";
 import { RegistryLogins, type LoginOptions } from "./registry-logins.ts";
 
@@ -82,8 +83,9 @@ export class ProjectPins {
 
   /** Moves a tag to the registry's current image. Returns false if the registry does not name one. */
   async pull(tag: string): Promise<boolean> {
-    const pin = await this.#lookUp(tag);
-    if (!pin) return false;
+    const latest = await this.#lookUp(tag);
+    if (!latest) return false;
+    const pin = await this.#unlessSame(this.#pins.get(tag), latest);
     const others = this.#deployed.flatMap((each) =>
       isPinOf(tag, each) && each.reference !== pin.reference ? each.reference : [],
     );
@@ -96,6 +98,17 @@ export class ProjectPins {
     const { recorded } = this;
     const found = await Promise.all(recorded.map(async ({ name }) => this.#lookups.get(name)));
     return recorded.filter(({ reference }, index) => found[index]?.reference === reference);
+  }
+
+  /** A rebuild for another platform must not restart a database. */
+  async #unlessSame(pinned: Pin | undefined, latest: Pin): Promise<Pin> {
+    const isKept =
+      pinned !== undefined &&
+      pinned.reference !== latest.reference &&
+      isPinnedTag(pinned.reference) &&
+      (await this.logins.isSameOnNodes(pinned, latest));
+    if (isKept) this.#trust?.addLookup(pinned);
+    return isKept ? pinned : latest;
   }
 
   /** As under Compose, an image that the host has wins: the data there may depend on its version. */

@@ -2,7 +2,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import { registryAuthHeader, registryOf } from "../../../../cli/spec/registry-auth.ts";
 import { canonicalImage, type Pin } from "../../../../model/images/pins.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
-import { lookUpImage } from "../../../images/cli/image-digest.ts";
+import { isSameOnNodes, lookUpImage } from "../../../images/cli/image-digest.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 import { ask } from "../stack/ask.ts";
@@ -48,6 +48,15 @@ export class RegistryLogins {
       : undefined;
     if (pin) this.#isPrivate.set(repository, true);
     return pin;
+  }
+
+  /** Call it after the lookup that has found `latest`. */
+  async isSameOnNodes(pinned: Pin, latest: Pin): Promise<boolean> {
+    const { reference } = latest;
+    const headers = this.isUsed(reference)
+      ? await registryAuthHeader(reference, this.#context)
+      : {};
+    return isSameOnNodes(this.#context, pinned, latest, headers);
   }
 
   /** Also offers the login for an image that needs no lookup, as after a failed deployment. */

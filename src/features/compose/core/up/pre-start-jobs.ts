@@ -1,3 +1,4 @@
+import { ownerOfStep } from "../../../../model/labels/stack-labels.ts";
 import { keyAt } from "../fields/read.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { PreStartStep } from "../project/pre-start.ts";
@@ -6,10 +7,7 @@ import type { Report } from "../report.ts";
 import type { Services } from "./order.ts";
 import { stepService } from "./step-service.ts";
 
-/** Returns the service that a step's job belongs to, or the name itself if it is not such a job. */
-export function ownerOf(name: string): string {
-  return name.replace(/-pre-start-\d+$/, "");
-}
+export const ownerOf = ownerOfStep;
 
 export function jobName(service: string, index: number): string {
   return `${service}-pre-start-${index + 1}`;

@@ -19,8 +19,11 @@ export async function download(
 ): Promise<ImageContents> {
   const { tag, digest } = splitReference(source);
   let manifest = await readManifest(registry, digest || tag || "latest");
-  if (!parseManifest(String(manifest)).config)
-    manifest = await readManifest(registry, digestFor(platform, manifest));
+  if (!parseManifest(String(manifest)).config) {
+    const own = digestFor(platform, manifest);
+    if (own === undefined) throw refusal(`the registry has no image for ${platform}`);
+    manifest = await readManifest(registry, own);
+  }
   const { config, layers } = parseManifest(String(manifest));
   if (!config || layers.length > MAX_BLOBS || [config, ...layers].some(({ size }) => size < 0))
     throw refusal("the registry's manifest describes no image");
@@ -39,7 +42,7 @@ export async function download(
   return upload.contents();
 }
 
-async function readManifest(registry: RegistryClient, reference: string): Promise<Buffer> {
+export async function readManifest(registry: RegistryClient, reference: string): Promise<Buffer> {
   if (!isDigest(reference) && !isTag(reference)) throw refusal("the tag or digest is invalid");
   const bytes = await readDocument(await registry.read("manifests", reference));
   const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
@@ -49,7 +52,7 @@ async function readManifest(registry: RegistryClient, reference: string): Promis
 }
 
 /** Without a variant in `platform`, chooses the lowest, which every such processor runs. */
-function digestFor(platform: string, index: Buffer): string {
+export function digestFor(platform: string, index: Buffer): string | undefined {
   const [os, architecture, variant] = platform.split("/");
   const field = (entry: JsonView, name: string): string => entry.at("platform", name).text();
   const entries = JsonView.parse(String(index))
@@ -60,8 +63,7 @@ function digestFor(platform: string, index: Buffer): string {
   const entry = variant
     ? entries.findLast((each) => field(each, "variant") <= variant)
     : entries[0];
-  if (!entry) throw refusal(`the registry has no image for ${platform}`);
-  return entry.at("digest").text();
+  return entry?.at("digest").text();
 }
 
 async function* readBlob(

@@ -8,7 +8,9 @@ import { join } from "node:path";
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
 import {
   DEFAULT_REGISTRY,
+  isDigest,
   isImageName,
+  isTag,
   registryOf,
   splitReference,
 } from "../../../../model/images/reference.ts";
@@ -26,6 +28,8 @@ const ACCEPT = [
   "application/vnd.docker.distribution.manifest.list.v2+json",
   "application/vnd.docker.distribution.manifest.v2+json",
 ].join(", ");
+
+type Method = "GET" | "HEAD";
 
 interface Repository {
   readonly host: string;
@@ -73,9 +77,26 @@ export class RegistryClient {
 
   /** The caller verifies the digest. */
   async read(kind: "manifests" | "blobs", reference: string): Promise<AsyncIterable<Uint8Array>> {
+    return bodyOf(await this.#ask("GET", `${kind}/${reference}`));
+  }
+
+  /** Downloads no manifest. */
+  async digestOf(tag: string): Promise<string> {
+    if (!isTag(tag)) throw new OperationalError("invalidArgument", "the image's tag is invalid");
+    const { headers } = bodyOf(await this.#ask("HEAD", `manifests/${tag}`)).destroy();
+    const digest = String(headers["docker-content-digest"]);
+    if (!isDigest(digest)) throw new OperationalError("unknown", "the registry names no digest");
+    return digest;
+  }
+
+  async #ask(method: Method, item: string): Promise<IncomingMessage> {
     const { host, name, allowsHttp } = this.#repository;
-    const path = `/v2/${name}/${kind}/${reference}`;
-    const get = () => this.#get(new URL(`${this.#scheme}://${host}${path}`), this.#authorization);
+    const get = () =>
+      this.#get(
+        new URL(`${this.#scheme}://${host}/v2/${name}/${item}`),
+        this.#authorization,
+        method,
+      );
     let response = await get().catch((error: unknown) => {
       if (!allowsHttp || this.#scheme === "http") throw error;
       this.#scheme = "http";
@@ -86,7 +107,7 @@ export class RegistryClient {
       this.#authorization = await this.#authorize(response.headers["www-authenticate"] ?? "");
       response = await get();
     }
-    return bodyOf(response);
+    return response;
   }
 
   async #authorize(challenge: string): Promise<string> {
@@ -108,11 +129,17 @@ export class RegistryClient {
   }
 
   /** Follows redirects. Another origin gets no credentials. */
-  async #get(url: URL, authorization: string, count = 0): Promise<IncomingMessage> {
+  async #get(
+    url: URL,
+    authorization: string,
+    method: Method = "GET",
+    count = 0,
+  ): Promise<IncomingMessage> {
     const { allowsHttp, authorities } = this.#repository;
     if (url.protocol !== "https:" && !allowsHttp)
       throw new OperationalError("unknown", "the registry refers to an address without HTTPS");
     const response = await requestUrl(url, {
+      method,
       authorities,
       signal: this.#signal,
       silenceMs: SILENCE_MS,
@@ -125,8 +152,8 @@ export class RegistryClient {
       return response;
     response.destroy();
     const next = new URL(headers.location, url);
-    if (next.origin === url.origin) return this.#get(next, authorization, count + 1);
-    const foreign = await this.#get(next, "", count + 1);
+    if (next.origin === url.origin) return this.#get(next, authorization, method, count + 1);
+    const foreign = await this.#get(next, "", method, count + 1);
     // Its challenge would choose the address that receives the login.
     delete foreign.headers["www-authenticate"];
     return foreign;
@@ -134,7 +161,7 @@ export class RegistryClient {
 }
 
 /** Never quotes a body: a deployer chooses the registry, and reads the error. */
-function bodyOf(response: IncomingMessage): AsyncIterable<Uint8Array> {
+function bodyOf(response: IncomingMessage): IncomingMessage {
   const { statusCode = 0 } = response;
   if (statusCode === 200) return response;
   response.destroy();

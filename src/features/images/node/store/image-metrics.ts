@@ -3,6 +3,7 @@ import type { ReadTx } from "../../../../manager/store/store.ts";
 import { isWitness } from "../../../../model/node/witness.ts";
 import { gauge, type MetricFamily } from "../../../../system/metrics.ts";
 import { keptImages, keptView } from "../../../../manager/replicated-store/records/kept-images.ts";
+import { tagFindings } from "../../../../manager/replicated-store/records/tag-checks.ts";
 import { copyProblem, keptBytes } from "../../../../model/images/kept.ts";
 
 export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[] {
@@ -21,6 +22,11 @@ export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[
       "skein_image_pushes",
       "Pushes that are being copied to the managers.",
       imagePushes(tx).length,
+    ),
+    gauge(
+      "skein_newer_images",
+      "Services whose tag has a newer image in its registry.",
+      tagFindings(tx).checked.filter(({ check }) => check.movedMs > 0).length,
     ),
     ...keptMetrics(tx),
   ];
