@@ -156,6 +156,11 @@ const RECIPES = {
     files: "usr/sbin/unbound",
     config: { Cmd: ["unbound", "-d", "-c", "/etc/unbound.conf"] },
   },
+  rclone: {
+    packages: ["rclone", "fuse3"],
+    files: "usr/bin/rclone usr/bin/fusermount*",
+    config: { Entrypoint: ["rclone"] },
+  },
   keepalived: {
     packages: ["keepalived", "curl", "iproute2"],
     files: "usr/sbin/keepalived usr/bin/curl usr/bin/ip",

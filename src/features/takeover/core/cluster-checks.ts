@@ -84,7 +84,7 @@ export function takeoverChecks(facts: ClusterFacts): readonly Finding[] {
     ...refuse(
       [...csiVolumeNames, ...withCsi.map((service) => `those of service ${nameOf(service)}`)],
       "Skein does not support CSI volumes",
-      "Move their data to local or NFS volumes, and remove them.",
+      "Move their data to local volumes, NFS or a volume plugin, and remove them.",
     ),
     ...refuse(
       services.filter(({ spec }) => spec.task.generic !== undefined).map(nameOf),

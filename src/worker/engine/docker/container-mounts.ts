@@ -46,7 +46,7 @@ export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
   if (mount.type === Mount_Type.CLUSTER) {
     throw new OperationalError(
       "invalidArgument",
-      `Cannot mount cluster volume "${mount.source}" at "${mount.target}": this engine has no CSI plugins; use a volume of type "volume"`,
+      `Cannot mount cluster volume "${mount.source}" at "${mount.target}": this engine has no CSI plugins; use a volume of type "volume", with a volume plugin or NFS`,
     );
   }
   if (mount.type === Mount_Type.NPIPE) {
