@@ -3,10 +3,14 @@ import type { YearOptions } from "../run.ts";
 import { ADOPTION_EVENTS } from "./adoptions.ts";
 import { DATA_EVENTS } from "./data.ts";
 import { HOST_EVENTS } from "./hosts.ts";
+import { MAINTENANCE_EVENTS } from "./maintenance.ts";
 import { RELEASE_EVENTS } from "./releases.ts";
 import { SLIP_EVENTS } from "./slips.ts";
 
-export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS, ...ADOPTION_EVENTS, ...SLIP_EVENTS };
+/** These happen to another project. */
+const NEIGHBOUR_EVENTS = { ...ADOPTION_EVENTS, ...SLIP_EVENTS, ...MAINTENANCE_EVENTS };
+
+export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS, ...NEIGHBOUR_EVENTS };
 
 export function eventsNamed(names: readonly string[]): YearOptions["events"] {
   return names.map((name) => [name, EVENTS[name]!]);
@@ -18,7 +22,7 @@ export function busyEventsNamed(names: readonly string[]): YearOptions["events"]
     const { allowance } = event;
     if (
       !allowance.failures &&
-      (name in RELEASE_EVENTS || name in ADOPTION_EVENTS || name in SLIP_EVENTS || allowance.hostLoss)
+      (name in RELEASE_EVENTS || name in NEIGHBOUR_EVENTS || allowance.hostLoss)
     )
       return [name, event];
     return [name, { ...event, allowance: { ...allowance, failures: "as without waiting" } }];
