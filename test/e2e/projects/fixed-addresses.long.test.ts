@@ -13,15 +13,15 @@ import { ProjectFolder } from "./project-folder.ts";
 const rigTest = await rigTests();
 
 const NET = "172.30.0";
-const NGINX = `events {} user root; http { server { listen 80; location / { proxy_pass http://${NET}.3; } } }`;
+const NGINX = `events {} user root; pid /tmp/pid; http { access_log off; server { listen 80; location / { proxy_pass http://${NET}.3; } } }`;
 /** Prints the address of the client. */
 const WEB =
   "mkdir -p /www/cgi-bin; printf '#!/bin/sh\\necho; echo $$REMOTE_ADDR' >/www/cgi-bin/peer; chmod +x /www/cgi-bin/peer; exec httpd -f -h /www";
 const CHECKS: readonly (readonly [string, RegExp])[] = [
   ["nslookup -type=a mail.outside.test.", /192\.0\.2\.25/],
-  [`wget -qO- -T3 http://${NET}.4/cgi-bin/peer`, /172\.30\.0\.4\b/],
-  ["wget -qO- -T3 http://web/cgi-bin/peer", /172\.30\.0\.5\b|fd00:30:/],
-  ["wget -qO- -T3 http://[fd00:30::3]/cgi-bin/peer", /fd00:30:/],
+  [`timeout 3 wget -qO- http://${NET}.4/cgi-bin/peer`, /172\.30\.0\.4\b/],
+  ["timeout 3 wget -qO- http://web/cgi-bin/peer", /172\.30\.0\.5\b|fd00:30:/],
+  ["timeout 3 wget -qO- http://[fd00:30::3]/cgi-bin/peer", /fd00:30:/],
   ["ip -4 address", /172\.30\.0\.5\//],
 ];
 
