@@ -137,6 +137,7 @@ export const reportsNotFound = (error: string): boolean => error.includes("HTTP 
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const reportsNoRoom = (error: string, host: string): boolean =>
   ` ${error}`.includes(` ${host}: its disk has no room`);
+export const CANNOT_GROW = "and cannot grow";
 export const warnsOfStandby = (spaceWarning: string): boolean => spaceWarning.startsWith("on ");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);

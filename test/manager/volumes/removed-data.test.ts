@@ -40,9 +40,11 @@ function nodesThatGiveUpData(record: Partial<Standby>): readonly string[] {
 }
 
 test("dueData: only the node whose pool lacks room gives up kept data", (t) => {
+  const stuck = "its pool has 1MiB left and cannot grow, because its disk is nearly full";
   t.deepEqual(nodesThatGiveUpData({}), []);
-  t.deepEqual(nodesThatGiveUpData({ spaceWarning: "its disk is full" }), ["h1"]);
-  t.deepEqual(nodesThatGiveUpData({ spaceWarning: "on h11, its disk is full" }), ["h11"]);
+  t.deepEqual(nodesThatGiveUpData({ spaceWarning: "a write did not fit its pool" }), []);
+  t.deepEqual(nodesThatGiveUpData({ spaceWarning: stuck }), ["h1"]);
+  t.deepEqual(nodesThatGiveUpData({ spaceWarning: `on h11, ${stuck}` }), ["h11"]);
   t.deepEqual(nodesThatGiveUpData({ error: "h11: its disk has no room for a pool" }), ["h11"]);
 });
 

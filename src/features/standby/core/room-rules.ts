@@ -1,6 +1,7 @@
 import { backoffMs } from "../../../base/backoff.ts";
 import { bytesText } from "../../../model/board/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { CANNOT_GROW } from "../../../model/status/stored-texts.ts";
 import type { CopyMark } from "./copy.ts";
 import {
   HOME,
@@ -53,7 +54,7 @@ export function growthWarning(
 ): string {
   if (!(demand.isLean ? isCritical : isLow)(usage)) return "";
   const cause = failure ?? `its disk is nearly full: ${adviceFor(path)}`;
-  return `its pool has ${bytesText(usage.freeBytes)} left and cannot grow, because ${cause}`;
+  return `its pool has ${bytesText(usage.freeBytes)} left ${CANNOT_GROW}, because ${cause}`;
 }
 
 export function standbyWarning({ path, usage }: PoolRoom, host: Space): string {

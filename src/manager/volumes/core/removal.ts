@@ -1,5 +1,9 @@
 import { err, ok, type Result } from "../../../base/result.ts";
-import type { RemoveVolumeCopiesRequest, VolumeCopy } from "../../../model/generated/types.ts";
+import type {
+  RemoveVolumeCopiesRequest,
+  VolumeCopy,
+  VolumeSummary,
+} from "../../../model/generated/types.ts";
 import { mountsOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
@@ -20,10 +24,11 @@ export interface Removal {
 
 export function planRemoval(
   view: VolumeView,
-  { name, nodeId, onlySuperseded }: RemoveVolumeCopiesRequest,
+  { name, nodeId, onlySuperseded, keepsData }: RemoveVolumeCopiesRequest,
   uses: readonly VolumeUse[],
 ): Result<Removal, string> {
-  const all = summaryOf(view, name, uses).copies.toReversed();
+  const summary = summaryOf(view, name, uses);
+  const all = summary.copies.toReversed();
   const selected = all.filter(
     (copy) =>
       (nodeId === "" || copy.nodeId === nodeId) && (!onlySuperseded || copy.role === "superseded"),
@@ -59,8 +64,16 @@ export function planRemoval(
     if (problem !== undefined) return err(`cannot remove volume ${name}: ${problem}`);
   }
   const existing = copies.filter((copy) => hasCopy(view, copy.nodeId, name) !== false);
-  const problem = isComplete ? undefined : staleFilesProblem(view, name, existing);
-  return problem === undefined ? ok({ copies: existing, isComplete }) : err(problem);
+  const problem = isComplete
+    ? keepsData && lastCopyProblem(summary)
+    : staleFilesProblem(view, name, existing);
+  return problem ? err(problem) : ok({ copies: existing, isComplete });
+}
+
+/** `down -v` keeps the data of a home, so it must not delete the standby of a lost one. */
+function lastCopyProblem({ name, copies, standby }: VolumeSummary): string | undefined {
+  if (!standby?.copiedMs || !copies.some(({ role }) => role === "missing")) return undefined;
+  return `volume ${name} has lost its home, so its last copy is the standby on ${standby.hostname}. To keep that for a day, run "skein volume failover ${name}" first. To delete it, run "skein volume rm ${name}"`;
 }
 
 /** Only its record keeps other projects off a directory's outdated files. */

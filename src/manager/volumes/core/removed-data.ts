@@ -3,7 +3,7 @@
 import type { RemovedData } from "../../../model/generated/types.ts";
 import { fullDiskOf } from "../../../model/disks/space.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { reportsNoRoom, warnsOfStandby } from "../../../model/status/stored-texts.ts";
+import { CANNOT_GROW, reportsNoRoom, warnsOfStandby } from "../../../model/status/stored-texts.ts";
 import { originalNameOf } from "../../../model/task/replaced-name.ts";
 import { poolOn } from "./standby.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
@@ -55,7 +55,8 @@ function lacksRoom(view: VolumeView, id: string): boolean {
     if (!record || !node) return false;
     const { spaceWarning, error } = record;
     const warnedId = warnsOfStandby(spaceWarning) ? record.nodeId : nodeId;
-    return (spaceWarning !== "" && warnedId === id) || reportsNoRoom(error, displayName(node));
+    const isStuck = spaceWarning.includes(CANNOT_GROW) && warnedId === id;
+    return isStuck || reportsNoRoom(error, displayName(node));
   });
   return hasTightPool || fullDiskOf(node) !== undefined;
 }

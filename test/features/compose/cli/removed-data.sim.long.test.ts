@@ -103,3 +103,20 @@ test.serial("down -v: its data gives way to a pool that lacks room", async (t) =
 
   t.deepEqual(keptData(shop), []);
 });
+
+test.serial("down -v: the standby of a lost home goes only on its own command", async (t) => {
+  await using shop = await SharedCluster.up();
+  const db = plain({ volumes: ["db:/db"], "x-skein": { standby: "manual" } });
+  shop.write({ db }, { volumes: { db: {} } });
+  await deploy(shop, "order");
+  await shop.cluster.sim.advance(15_000);
+  const home = shop.scene.hostOf("shop_db");
+  await shop.scene.lose(home);
+  await shop.must("admin", `node rm --force ${home}`);
+
+  t.regex((await shop.run("admin", "down -v")).text, /run "skein volume failover shop_db" first/);
+  await shop.must("admin", "volume failover --yes shop_db");
+  await shop.must("admin", "down -v");
+
+  t.deepEqual(keptData(shop), ["order;"]);
+});

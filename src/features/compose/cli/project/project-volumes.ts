@@ -67,8 +67,7 @@ async function removeWhenUnused(
   const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
   for (;;) {
     try {
-      for (const copy of await removeVolume(client, name, query))
-        if (copy.keptAs !== "") writeLines(stderr, keptDataLines(name, copy));
+      writeLines(stderr, keptDataLines(name, await removeVolume(client, name, query)));
       return;
     } catch (error) {
       if (!isVolumeInUse(messageOf(error)) || clock.monotonicMs() >= deadlineMs) throw error;
@@ -78,10 +77,15 @@ async function removeWhenUnused(
 }
 
 /** The import names the former home, because volumes of one service must be on one node that can run it. */
-function keptDataLines(name: string, { keptAs, hostname }: VolumeCopy): readonly string[] {
+function keptDataLines(name: string, copies: readonly VolumeCopy[]): readonly string[] {
+  const kept = copies.find(({ keptAs }) => keptAs !== "");
+  if (!kept) return [];
+  const { keptAs, hostname } = kept;
+  const others = copies.flatMap((each) => (each === kept ? [] : each.hostname));
+  const gone = others.length > 0 ? ` Its older copies on ${others.join(", ")} are deleted.` : "";
   return [
-    `The data of ${name} is kept for a day, unless its disk fills up.`,
-    `  To get it back, before the next up: skein volume export ${keptAs} | skein volume import --node ${shellWord(hostname)} --replace ${name}`,
+    `The data of ${name} is kept for a day, unless its disk fills up.${gone}`,
+    `  To get it back as an admin, before the next up: skein volume export ${keptAs} | skein volume import --node ${shellWord(hostname)} --replace ${name}`,
     `  To free its space now: skein volume rm ${keptAs}`,
   ];
 }
