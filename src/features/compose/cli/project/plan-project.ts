@@ -80,8 +80,10 @@ function asMember(step: Step): Member | readonly [] {
   const isNewOrStopped = converged && done === 0;
   if (kind !== "server" || isNewOrStopped) return [];
   if (sharedStorageOf(storageSpecOf(change.spec.TaskTemplate)).length === 0) return [];
-  const isChanged = action !== "keep";
-  return { key, dependencies, spec: change.spec, isHealthy: converged, isChanged };
+  // An interrupted or failed `up` has begun with this member, so the next one must wait for it too.
+  const isBegun = ["updating", "paused"].includes(before?.service.UpdateStatus?.State ?? "");
+  const isChanged = isBegun || action !== "keep";
+  return { key, dependencies, spec: change.spec, isHealthy: converged || isBegun, isChanged };
 }
 
 /** Marks the unselected jobs that a full deployment would run, so that `up` migrates after `up -V db`. */

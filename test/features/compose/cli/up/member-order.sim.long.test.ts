@@ -54,3 +54,19 @@ test.serial("members: if one is unhealthy, none waits for another", async (t) =>
 
   t.notRegex(await shop.must("admin", "up"), /waiting for pg/);
 });
+
+test.serial(
+  "members: a repeated up gives no second one the change that broke the first",
+  async (t) => {
+    await using shop = await openShop();
+    for (const { engine } of shop.cluster.machines)
+      engine.fateOf = (task) =>
+        task.spec.container!.env.includes("V=2") ? { healthyAfterMs: 1e7 } : fateByCommand(task);
+
+    for (let turn = 0; turn < 2; turn++) t.is((await shop.run("admin", "up")).code, 1);
+
+    t.deepEqual(shop.container("shop_pg2")?.env, ["V=1"]);
+    write(shop, "3");
+    t.regex(await shop.must("admin", "up"), /pg2 +waiting for pg1/);
+  },
+);
