@@ -7,7 +7,11 @@ import type { Report } from "./report.ts";
 export type Dialect = "stack" | "project";
 
 /** The value of a variable, or undefined when it is not set. */
-export type Lookup = (name: string) => string | undefined;
+export interface Lookup {
+  (name: string): string | undefined;
+  /** True if the variable comes from a file, in which its value uses an unset one. */
+  readonly isIncomplete?: ((name: string) => boolean) | undefined;
+}
 
 export interface InterpolationResult {
   readonly text: string;
@@ -179,7 +183,11 @@ export function interpolateNode(
   switch (node.kind) {
     case "scalar": {
       if (typeof node.value !== "string" || !node.value.includes("$")) return node;
-      const replaced = interpolateAs(dialect, node.value, lookup);
+      const used: string[] = [];
+      const replaced = interpolateAs(dialect, node.value, (name) => {
+        used.push(name);
+        return lookup(name);
+      });
       if (!replaced.ok) {
         report.error(node.at, path, replaced.error);
         return node;
@@ -187,7 +195,9 @@ export function interpolateNode(
       for (const name of replaced.value.unset) {
         report.warn(node.at, path, `variable ${name} is not set: using an empty string`);
       }
-      const at = replaced.value.unset.length > 0 ? { ...node.at, hasUnset: true } : node.at;
+      const hasUnset =
+        replaced.value.unset.length > 0 || used.some((name) => lookup.isIncomplete?.(name));
+      const at = hasUnset ? { ...node.at, hasUnset } : node.at;
       return { ...node, ...scalarAt(at, replaced.value.text) };
     }
     case "list": {

@@ -50,6 +50,7 @@ export function normalize(
   const document = editAll(withBuildContexts(withoutResets(merged), "."), [
     ["services.*", ifEnabled],
     // An unset variable leaves an empty text, which means the default.
+    ["services.*", onMap(withUnsetMark)],
     ["services.*.*", (node) => (textOf(node) === "" ? undefined : node)],
     ["services.*.volumes.*.target", onText((path) => path.replace(/(?<=.)\/+$/, ""))],
     ...DEDUPLICATIONS,
@@ -61,6 +62,14 @@ export function normalize(
     document: withFields(document, { version: undefined, name, ...used }),
     disabledServices,
   };
+}
+
+/** The service takes over the mark of a field that is about to be dropped. */
+function withUnsetMark(service: LocatedMap): LocatedMap {
+  const hasUnset = [...service.entries.values()].some(
+    ({ value }) => value.at.hasUnset && textOf(value) === "",
+  );
+  return hasUnset ? { ...service, at: { ...service.at, hasUnset } } : service;
 }
 
 /** A service without profiles is always enabled. */

@@ -70,3 +70,13 @@ test.serial("effects: a password's removal is one, unless the route goes with it
   ]);
   t.deepEqual(protectionEffects([{ key: "web", before, after: {} }]), []);
 });
+
+test.serial("effects: an unset variable does not open a port on all addresses", async (t) => {
+  await using shop = await SharedCluster.up();
+  shop.write({ db: plain({ ports: ["${BIND}:5432:5432"] }) });
+  shop.writeFile("shop/.env", "BIND=127.0.0.1");
+  await shop.must("admin", "up");
+  shop.writeFile("shop/.env", "");
+
+  t.regex((await shop.run("admin", "up")).text, /would empty ports of db/);
+});

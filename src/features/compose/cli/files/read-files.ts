@@ -50,6 +50,7 @@ export async function readVariables(
   files: readonly string[] | undefined,
 ): Promise<Lookup> {
   const fromFiles = new Map<string, string>();
+  const incomplete = new Set<string>();
   for (const path of files ?? [join(folder, ".env")]) {
     try {
       const text = await cli.readTextFile(path);
@@ -57,6 +58,7 @@ export async function readVariables(
         environment,
         earlier: fromFiles,
         warn: (message) => cli.stderr.write(`${path}: ${message}\n`),
+        onUnset: (name) => void incomplete.add(name),
       });
       if (!parsed.ok) throw new InvalidTextError("invalidArgument", `${path}: ${parsed.error}`);
       for (const [name, value] of parsed.value) fromFiles.set(name, value);
@@ -71,5 +73,9 @@ export async function readVariables(
       });
     }
   }
-  return (name) => environment(name) ?? fromFiles.get(name);
+  const isIncomplete = (name: string): boolean =>
+    environment(name) === undefined ? incomplete.has(name) : !!environment.isIncomplete?.(name);
+  return Object.assign((name: string) => environment(name) ?? fromFiles.get(name), {
+    isIncomplete,
+  });
 }

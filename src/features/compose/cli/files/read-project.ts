@@ -57,7 +57,10 @@ async function readSelection(
   const report = new ProjectReport();
   const loader = new ProjectLoader(cli, folder, report);
   const name = await nameOf(flags, location, loader);
-  const lookup: Lookup = (key) => (key === "COMPOSE_PROJECT_NAME" ? name : location.lookup(key));
+  const lookup: Lookup = Object.assign(
+    (key: string) => (key === "COMPOSE_PROJECT_NAME" ? name : location.lookup(key)),
+    { isIncomplete: location.lookup.isIncomplete },
+  );
   const scope = { folder, lookup };
   // As in Compose, an unset variable enables the profile "".
   const profiles =

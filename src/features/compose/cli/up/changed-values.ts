@@ -5,9 +5,8 @@ import type { Secret } from "../../../../cli/engine-api/stored-data.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 import { baseNameOf } from "../../../../model/labels/stack-versions.ts";
-import { fieldOf } from "../../core/edit.ts";
 import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
-import { emptiedFields } from "../../core/up/emptied-values.ts";
+import { emptiedFields, lacksContent } from "../../core/up/emptied-values.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 import { isEmptyData } from "../files/empty-data.ts";
 import type { Project } from "../files/read-project.ts";
@@ -18,6 +17,8 @@ import { plannedObjects } from "../stack/dry-run.ts";
 import { stackServiceSpec } from "../stack/service-spec.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { planVersion } from "../stack/stored-versions.ts";
+
+const LINE_ENDS = Buffer.from("\r\n");
 
 interface Update {
   readonly key: string;
@@ -38,25 +39,30 @@ export async function listChangedValues(
     const service = model.services.get(key);
     return service ? { key, current, spec: stackServiceSpec(key, service, stackContext) } : [];
   });
-  const secrets = await emptiedSecrets(context, planned.stack, data.secrets, updates);
+  const doubtful = data.secrets.filter(
+    (each) => isBlank(each) || lacksContent(merged, "secrets", each.key),
+  );
+  const secrets = await emptiedSecrets(context, planned.stack, doubtful, updates);
   const fields = updates.flatMap(({ key, current, spec }) =>
-    emptiedFields(fieldOf(fieldOf(merged, "services"), key), current.Spec, spec).map(
-      (field) => `${field} of ${key}`,
-    ),
+    emptiedFields(merged, key, current.Spec, spec).map((field) => `${field} of ${key}`),
   );
   listEmptied([...secrets, ...fields.sort()], effects);
   const staying = updates.filter(({ current }) => !removed.includes(current));
   listNewPasswords(context, staying, effects);
 }
 
-/** A failed `$(…)` leaves an empty variable or file, and the shell still runs `up`. */
+/** A failed `$(…)` leaves an empty variable or line, and the shell still runs `up`. */
+function isBlank(secret: DataSpec): boolean {
+  return isEmptyData(secret) || secret.data?.every((byte) => LINE_ENDS.includes(byte)) === true;
+}
+
+/** Names those of `empty` that replace other data. */
 async function emptiedSecrets(
   { client }: CommandContext,
   stack: string,
-  desired: readonly DataSpec[],
+  empty: readonly DataSpec[],
   updates: readonly Update[],
 ): Promise<readonly string[]> {
-  const empty = desired.filter(isEmptyData);
   if (empty.length === 0) return [];
   const stored = await listStackObjects<Secret>(client, "secrets", stack);
   const idsIn = ({ TaskTemplate: task }: ServiceSpec): readonly string[] =>

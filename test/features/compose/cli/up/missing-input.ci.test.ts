@@ -89,3 +89,34 @@ test("up: the refusals of driver and x-command name the page about stores", asyn
     t.regex(stderr, /docs\/deploy\/secrets\.md#secrets-from-a-store/);
   }
 });
+
+const PLACES = {
+  "the secret pw": [{ secrets: ["pw"] }, { secrets: { pw: { content: "db://u:${X}@db" } } }],
+  "environment.URL of web": [{ environment: { URL: "${URL}" } }],
+  "user of web": [{ user: "${X}" }],
+  "command of web": [{ command: "${X}" }],
+  "volumes of web": [{ volumes: ["data:/d"] }, { volumes: { data: { name: "data${X}" } } }],
+} as const;
+
+for (const [place, [web, more = {}]] of Object.entries(PLACES)) {
+  test(`up: an unset variable does not shorten ${place}`, async (t) => {
+    await using swarm = await SwarmFixture.open();
+    const run = projectOn(swarm, { services: { web: { ...WEB, ...web } }, ...more });
+    const files = { "/zz/.env": "URL=db://u:${X}@db\n" };
+    t.is((await run("up", { files, env: { X: "127.0.0.1" } })).code, 0);
+
+    const { code, stderr } = await run("up", { files });
+
+    t.deepEqual([code, /would empty (.*)\. Supply/.exec(stderr)?.[1]], [1, place]);
+    for (const line of ["up --yes", "up"]) t.is((await run(line, { files })).code, 0, line);
+  });
+}
+
+test("up: a line break alone does not replace a secret", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const services = { web: { ...WEB, secrets: ["pw"] } };
+  const run = projectOn(swarm, { services, secrets: { pw: { file: "pw" } } });
+  await run("up", { files: { "/zz/pw": "hunter2\n" } });
+
+  t.regex((await run("up", { files: { "/zz/pw": "\n" } })).stderr, /would empty the secret pw/);
+});
