@@ -288,3 +288,18 @@ test.serial("old branch: a restore after it can be undone", async (t) => {
 
   t.is(home.get("shop_db")?.data, "orders");
 });
+
+test.serial("rollback: a terminal asks before a database gets its former password", async (t) => {
+  await using shop = await SharedCluster.up();
+  for (const POSTGRES_PASSWORD of ["old", "new"]) {
+    const db = plain({ environment: { POSTGRES_PASSWORD }, volumes: ["db:/var/lib/postgresql"] });
+    shop.write({ db }, { volumes: { db: {} } });
+    await shop.must("admin", "up");
+    await shop.cluster.sim.advance(40_000);
+  }
+
+  const { code, text } = await shop.run("admin", "rollback", { answer: "n" });
+
+  t.regex(text, /Have you changed the password in the database\?/);
+  t.is(code, 1);
+});

@@ -38,6 +38,7 @@ import {
   rollOutRest,
   type Deployment,
 } from "../rollout/deploy-release.ts";
+import { listNewPasswords } from "../project/changed-values.ts";
 import { EffectList } from "../project/effect-list.ts";
 import type { Effect } from "../../core/up/effects.ts";
 import type { HeldProject } from "../project/held-project.ts";
@@ -209,6 +210,11 @@ async function effectsOf(
   );
   const existing = wanted.flatMap(({ change }) => change.current ?? []);
   effects.addProtection(options.name, existing, (key) => next.get(key));
+  const updates = wanted.flatMap(({ key, change: { current, spec } }) =>
+    current ? { key, current, spec } : [],
+  );
+  // A rewind also returns the password that the database has stored.
+  if (options.withData !== true) listNewPasswords(context, updates, effects);
   await effects.addTakenPorts(wanted.map(({ change }) => change.spec));
   return effects;
 }

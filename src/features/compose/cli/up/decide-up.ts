@@ -27,7 +27,7 @@ import type { ResolvedProject } from "./resolve-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { listProtection, publishersOf } from "../project/list-effects.ts";
-import { listChangedValues } from "./changed-values.ts";
+import { listChangedValues } from "../project/changed-values.ts";
 import { checkRemovals } from "./check-orphans.ts";
 import { existingVolumes } from "../project/project-volumes.ts";
 import { orphanNotes } from "../../core/project/project-services.ts";

@@ -11,7 +11,7 @@ import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 import { isEmptyData } from "../files/empty-data.ts";
 import type { Project } from "../files/read-project.ts";
 import type { DataSpec } from "../files/stack-data.ts";
-import type { EffectList } from "../project/effect-list.ts";
+import type { EffectList } from "./effect-list.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { plannedObjects } from "../stack/dry-run.ts";
 import { stackServiceSpec } from "../stack/service-spec.ts";
@@ -92,7 +92,7 @@ function listEmptied(names: readonly string[], effects: EffectList): void {
   });
 }
 
-function listNewPasswords(
+export function listNewPasswords(
   { stderr }: CommandContext,
   updates: readonly Update[],
   effects: EffectList,
