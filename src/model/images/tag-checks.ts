@@ -10,6 +10,7 @@ import { timestampMs } from "../time.ts";
 import { MAX_KEPT, ownerOf, platformOf, sourceOf } from "./kept.ts";
 import { hasDigest } from "./pins.ts";
 import { isStoredImage, splitReference } from "./reference.ts";
+import { hasStop } from "../task/stopped.ts";
 
 const CHECK_INTERVAL_MS = 86_400_000;
 const NEWS_INTERVAL_MS = 7 * CHECK_INTERVAL_MS;
@@ -26,7 +27,7 @@ export interface TagFindings {
   readonly newsMs: number;
 }
 
-/** Returns the services whose image `up --pull always` would update, except those of previews. */
+/** Returns the services whose image `up --pull always` would update, except those of previews, and stopped ones, which it would start. */
 export function servicesToCheck(
   cluster: Cluster | undefined,
   services: readonly Service[],
@@ -37,6 +38,7 @@ export function servicesToCheck(
     const source = sourceOf(service);
     return (
       isOfProject(annotations) &&
+      !hasStop(service.spec) &&
       !(LABELS.preview.key in annotations.labels) &&
       !hasDigest(annotations.labels[IMAGE_LABEL] ?? "") &&
       isPinnedTag(source)

@@ -147,7 +147,7 @@ test("newer images: only a rebuild for the hosts' platform is reported, once, an
   await sleep(25_000); // Longer than a poll of the checks, and the delay of a post.
   t.deepEqual([await posts(), seen.length], [1, 3]);
 
-  await folder.run(/skein up --pull always db/.exec(status)![0]);
+  await folder.run(/skein up -p \S+ --pull always db/.exec(status)![0]);
   t.notDeepEqual(await cluster.containersOn(manager, "shop_db"), containers);
   t.notRegex(await reports(), /newer image/);
 });

@@ -69,10 +69,11 @@ function updateSteps(services: readonly Service[]): Required<Pick<Problem, "advi
     ownerOfStep(serviceKeyOf(stackOf(each), serviceName(each), each.spec.annotations.labels)),
   );
   const canUndo = services.some(({ spec }) => wantsPool(spec.annotations.labels));
-  const undo = canUndo ? '"skein rollback --data" can undo the update. ' : "";
+  const [stack = ""] = services.map(stackOf);
+  const undo = canUndo ? `"skein rollback -p ${stack} --data" can undo the update. ` : "";
   return {
     advice: `${undo}To update, run this in the project's folder:`,
-    command: `skein up --pull always ${[...new Set(keys)].join(" ")}`,
+    command: `skein up -p ${stack} --pull always ${[...new Set(keys)].join(" ")}`,
   };
 }
 

@@ -17,15 +17,18 @@ export async function compareTag(
   const digest = await registry.digestOf(tag);
   if (digest === pinned) return { digest, hasMoved: false };
   if (digest === known?.digest) return known;
-  const imagesIn = async (reference: string): Promise<string> => {
+  const imagesIn = async (reference: string): Promise<readonly (string | undefined)[]> => {
     const manifest = await readManifest(registry, reference);
     const isImage = parseManifest(String(manifest)).config !== undefined;
-    return platforms.map((each) => (isImage ? reference : digestFor(each, manifest))).join();
+    return platforms.map((each) => (isImage ? reference : digestFor(each, manifest)));
   };
   const latest = await imagesIn(digest);
   // A registry may delete a manifest that has lost its tag.
   const former = await imagesIn(pinned).catch((error: unknown) => {
     if (!reportsNotFound(messageOf(error))) throw error;
+    return [];
   });
-  return { digest, hasMoved: latest !== former };
+  // If no platform matches, it is unknown which image the hosts run.
+  if (!former.some(Boolean)) return { digest, hasMoved: true };
+  return { digest, hasMoved: latest.some((each, at) => each !== undefined && each !== former[at]) };
 }
