@@ -70,19 +70,21 @@ function holderOf(tx: ReadTx, id: string, network: Network, address: string): st
   if (network.ipam?.configs.some(({ gateway }) => gateway === address))
     return "its gateway: choose another";
   const others = tx.services.using("network", network.id).filter((each) => each.id !== id);
-  const rival = others.find(({ spec }) => claims(spec, network, address));
-  if (rival) return `service ${rival.spec.annotations.name}: choose another`;
   const has = (held: readonly HeldAddresses[]): boolean =>
     held.some(
       ({ networkId, addresses }) =>
         networkId === network.id && addresses.some((each) => textBefore(each, "/") === address),
     );
-  const service = others.find((each) => has(heldByService(each)));
+  // Two services that exchanged their addresses in one step would wait for each other.
+  const rival = others.find(
+    (each) => claims(each.spec, network, address) || has(heldByService(each)),
+  );
+  if (rival)
+    return `service ${rival.spec.annotations.name}: choose another, or first remove that service or deploy it with another fixed address`;
   const task = tx.tasks.using("network", network.id).find((each) => has(heldByTask(each)));
   const node = tx.nodes.all().find((each) => has(heldByNode(each)));
   const holder =
-    (service && `service ${service.spec.annotations.name}`) ??
     (task && `a container of ${task.serviceAnnotations.name || "docker run"}`) ??
     (node && `node ${displayName(node)}`);
-  return holder && `${holder}: choose another, or run "skein down" first, so that it is reserved`;
+  return holder && `${holder}: choose another, or reserve it with "skein down" and "skein up"`;
 }

@@ -57,7 +57,7 @@ test.serial(
     shop.write({ a: plain(), b: at(taken) }, NETWORKS);
     t.regex(
       (await shop.run("admin", "up")).text,
-      /belongs to service shop_a: .*"skein down" first/,
+      /belongs to service shop_a: .*deploy it with another fixed address/,
     );
     shop.write({ a: plain(), b: at(13) }, NETWORKS);
     await shop.must("admin", "up");
@@ -125,6 +125,25 @@ test.serial(
       shop.cluster.view(
         (tx) => "skein.address" in tx.services.byName("copy_vpn")!.spec.annotations.labels,
       ),
+    );
+  },
+);
+
+test.serial(
+  "fixed addresses: a disabled profile keeps its own, and a rename takes it along",
+  async (t) => {
+    await using shop = await SharedCluster.up();
+    const site = at(3, { "x-skein": { route: "shop.internal" } });
+    const others = { tool: at(2, { profiles: ["tools"] }), a: plain() };
+    shop.write({ ...others, web: site }, NETWORKS);
+    await shop.must("admin", "up --enable-proxy");
+    shop.write({ ...others, app: site }, NETWORKS);
+
+    await shop.must("admin", "up --remove-orphans --profile tools");
+
+    t.deepEqual(
+      ["tool", "app"].map((key) => addressesOf(shop, key).at(-1)),
+      ["172.30.0.2/27", "172.30.0.3/27"],
     );
   },
 );

@@ -19,6 +19,7 @@ import { ProjectLoader } from "./project-loader.ts";
 import { printFindings } from "./read-files.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { ExitError } from "../../../../cli/exit.ts";
+import { reservationsOf } from "../../core/project/fixed-addresses.ts";
 
 export type { ProjectFlags };
 
@@ -70,7 +71,13 @@ async function readSelection(
   const deployed = select(document);
   report.limitTo((path) => isDeployedField(document, deployed, path));
   const merged = await withEnvFiles(cli, document, scope, report);
-  const project = loadProject(merged, { name, disabledServices, jobs: loader.jobs.names, report });
+  const project = loadProject(merged, {
+    name,
+    disabledServices,
+    jobs: loader.jobs.names,
+    reservations: reservationsOf(loaded),
+    report,
+  });
   printFindings(cli, report, (finding) => findingText(loader.jobs.located(finding)));
   const model = await withEmptyData(cli, project.model, deployed, (kind, key) => ({
     folder,

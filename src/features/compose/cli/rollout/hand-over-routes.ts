@@ -10,7 +10,7 @@ import { claimsOf } from "../project/claims.ts";
 import { isJobService } from "../../core/project/project-services.ts";
 import { findOverlap } from "../../../../model/task/second-writer.ts";
 
-/** True if a step takes a route of the removed service, and they cannot compete for a name, a port, storage or reservations. */
+/** True if a step takes a route of the removed service, and they cannot compete for a name, a port, an address, storage or reservations. */
 export function handsOverRoute({ Spec: spec }: Service, steps: readonly Step[]): boolean {
   const keys = routeKeysOf(spec.Labels);
   const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
@@ -18,6 +18,7 @@ export function handsOverRoute({ Spec: spec }: Service, steps: readonly Step[]):
     steps.some(({ routes = [] }) => routes.some((key) => keys.includes(key))) &&
     steps.every(({ name }) => name !== spec.Name) &&
     (spec.EndpointSpec?.Ports ?? []).length === 0 &&
+    !LABELS.address.isSet(spec.Labels) &&
     Object.keys(spec.TaskTemplate.Resources?.Reservations ?? {}).length === 0 &&
     mounts.every((mount) => mount.ReadOnly === true || mount.Type === "tmpfs")
   );
@@ -40,11 +41,12 @@ export async function handOverRoutes(
   await untilProxyUpdated(context);
 }
 
-/** True if a removed server holds no name, data, port or reservation that the steps need. */
+/** True if a removed server holds no name, data, port, address or reservation that the steps need. */
 export function canOutlast(service: Service, steps: readonly Step[]): boolean {
   const claimed = (spec: ServiceSpec): readonly string[] => [
     spec.Name ?? "",
     ...claimsOf({ ...service, Spec: spec }, []).aliases,
+    ...(LABELS.address.read(spec.Labels) ?? []),
     ...(spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort: port }) =>
       port ? `:${port}` : [],
     ),

@@ -7,14 +7,17 @@ import {
   parseIpSubnet,
 } from "../../../../model/ip-address.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { entriesOf, fieldOf, textOf } from "../edit.ts";
 import { isExternal, type ComposeNetwork } from "../fields/read-resources.ts";
 import { keyAt } from "../fields/read.ts";
-import type { Position } from "../located.ts";
+import type { Located, Position } from "../located.ts";
 import { withServiceLabels } from "../up/service-labels.ts";
-import type { ProjectModel, ProjectService } from "./project-service.ts";
+import type { ProjectService } from "./project-service.ts";
 import type { Translation } from "./translation.ts";
 
 const KEYS = ["ipv4_address", "ipv6_address"] as const;
+
+export type Reservations = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export interface FixedAddress {
   readonly network: string;
@@ -73,16 +76,18 @@ export function isInSubnet(address: string, subnet = ""): boolean {
   return !!ip && !!range && containsIp(range, ip);
 }
 
-/** Returns the addresses that a new network must give to no other container, by a name for each. */
-export function reservationsOn(
-  key: string,
-  services: ProjectModel["services"],
-): ReadonlyMap<string, string> {
-  return new Map(
-    [...services].flatMap(([name, service]) =>
-      fixedAddressesOf(service)
-        .filter(({ network }) => network === key)
-        .map((each) => [`${name}.${each.key}`, each.address] as const),
-    ),
-  );
+/**
+ * Returns the addresses that a new network must give to no other container, by network and by a name for each.
+ * `document` must still have the services of disabled profiles.
+ */
+export function reservationsOf(document: Located): Reservations {
+  const byNetwork = new Map<string, Map<string, string>>();
+  for (const [name, { value: service }] of entriesOf(fieldOf(document, "services")))
+    for (const [network, { value: use }] of entriesOf(fieldOf(service, "networks")))
+      for (const key of KEYS) {
+        const address = textOf(fieldOf(use, key));
+        if (address)
+          byNetwork.set(network, new Map(byNetwork.get(network)).set(`${name}.${key}`, address));
+      }
+  return byNetwork;
 }

@@ -14,6 +14,7 @@ import { withSameNodeVolume } from "./same-node.ts";
 import { projectService, type ProjectModel, type ProjectService } from "./project-service.ts";
 import { translateService } from "./translate.ts";
 import { UNSUPPORTED_KEYS } from "./unsupported-keys.ts";
+import type { Reservations } from "./fixed-addresses.ts";
 
 export interface ProjectOptions {
   readonly name: string;
@@ -21,6 +22,7 @@ export interface ProjectOptions {
   readonly disabledServices: ReadonlySet<string>;
   /** The services that the files define under `jobs`. */
   readonly jobs: ReadonlySet<string>;
+  readonly reservations?: Reservations;
   readonly report: Report;
 }
 
@@ -40,7 +42,7 @@ const PROJECT_SYNTAX = {
 
 /** Reads a normalized document, and translates it to a stack. */
 export function loadProject(merged: LocatedMap, options: ProjectOptions): LoadedProject {
-  const { name: project, report } = options;
+  const { name: project, reservations = new Map(), report } = options;
   const written = writtenModel(merged, options);
   const translate = (name: string, service: ProjectService, into: Report): ProjectService =>
     translateService(service, {
@@ -56,7 +58,7 @@ export function loadProject(merged: LocatedMap, options: ProjectOptions): Loaded
   const model: ProjectModel = {
     ...written,
     services,
-    networks: withNetworkNames(translateNetworks(project, written, report)),
+    networks: withNetworkNames(translateNetworks(project, written, reservations, report)),
     secrets: withDataNames(written.secrets),
     configs: withDataNames(written.configs),
     isProject: true,

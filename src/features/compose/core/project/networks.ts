@@ -1,7 +1,7 @@
 import { cut } from "../../../../cli/notation/key-value.ts";
 import type { ComposeNetwork } from "../fields/read-resources.ts";
 import { keyAt } from "../fields/read.ts";
-import { reservationsOn } from "./fixed-addresses.ts";
+import type { Reservations } from "./fixed-addresses.ts";
 import type { ProjectModel, ProjectService } from "./project-service.ts";
 import type { Translation, TranslationContext } from "./translation.ts";
 import type { Report } from "../report.ts";
@@ -98,6 +98,7 @@ const BRIDGE_DEFAULTS: Readonly<Record<string, string>> = {
 export function translateNetworks(
   project: string,
   { networks, services }: ProjectModel,
+  reservations: Reservations,
   report: Report,
 ): ProjectModel["networks"] {
   const translated = new Map<string, ComposeNetwork>();
@@ -120,10 +121,10 @@ export function translateNetworks(
       report.unsupported(keyAt(network, "driver_opts"), `networks.${key}.driver_opts`, remedy);
     }
     const others = new Map([...options].filter(([option]) => !isBridgeOption(option)));
-    const reserved = reservationsOn(key, services);
+    const reserved = reservations.get(key);
     translated.set(key, {
       ...(driver === "bridge" ? { ...rest, driver_opts: others } : network),
-      ...(reserved.size > 0 && { reserved }),
+      ...(reserved && { reserved }),
     });
   }
   for (const [name, { at, network_mode: mode }] of services) {
