@@ -32,7 +32,7 @@ export function routePageOf(
   );
   const config = own ? configs.get(own.configId) : configs.byName(name);
   if (!own && [spec, config?.spec].some((each) => each && STACK_LABEL in each.annotations.labels))
-    return refusal("is not among the service's configs. Add it there, without another target");
+    return refusal("is not among the service's configs, or has another target there");
   if (!config) return refusal(`does not exist. Run "skein config create ${name} FILE"`);
   const page = pageIn(config);
   return page.ok ? page : refusal(page.error);

@@ -1,12 +1,16 @@
 import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import { textBefore } from "../../../../base/text.ts";
-import { fieldOf, withFields } from "../edit.ts";
+import { fieldOf, textOf, withFields } from "../edit.ts";
 import { tmpfs, volumeUse, type VolumeUse } from "../fields/read-volume.ts";
 import { childContext, flag, list, text, type Read } from "../fields/read.ts";
 import { scalarAt } from "../located.ts";
 import { Report } from "../report.ts";
 
+const NO_CSI = 'Skein has no CSI plugins. Use "volume", with a volume plugin or NFS';
+
 const mount: Read<VolumeUse> = (node, context) => {
+  if (textOf(fieldOf(node, "type")) === "cluster")
+    context.report.unsupported(node.at, `${context.path}.type`, NO_CSI);
   const bind = fieldOf(node, "bind");
   if (node.kind !== "map" || bind?.kind !== "map") return volumeUse(node, context);
   const option = <T>(key: string, read: Read<T>): T | undefined => {

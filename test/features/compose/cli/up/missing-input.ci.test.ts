@@ -120,3 +120,13 @@ test("up: a line break alone does not replace a secret", async (t) => {
 
   t.regex((await run("up", { files: { "/zz/pw": "\n" } })).stderr, /would empty the secret pw/);
 });
+
+test("up: a CSI volume is refused before any change, with the nearest way", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const volumes = [{ type: "cluster", source: "disk", target: "/data" }];
+
+  const { code, stderr } = await projectOn(swarm, { services: { web: { ...WEB, volumes } } })("up");
+
+  t.is(code, 1);
+  t.regex(stderr, /no CSI plugins\. Use "volume", with a volume plugin or NFS/);
+});
