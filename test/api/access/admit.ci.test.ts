@@ -108,6 +108,7 @@ test("access: every route declares it, and GET and HEAD only read", (t) => {
     [
       "/networks/{id}/check",
       "/swarm/check-ports",
+      "/skein/check-tag",
       "/swarm/check-stack",
       "/swarm/plan",
       "/swarm/review-stack",

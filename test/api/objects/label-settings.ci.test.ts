@@ -199,13 +199,17 @@ test("stack deploy: each key of x-skein sets its label, and a mistake names its 
   await using scene = await managing();
   const { options, labels } = optionsOf("service");
   await run(scene, "secret create staff -", USERS);
+  await run(scene, "config create sorry -", "<h1>Sorry</h1>");
   const deploy = (settings: object): Promise<Outcome> =>
     run(
       scene,
       DEPLOY,
       JSON.stringify({
-        services: { web: { image: "app", secrets: ["staff"], "x-skein": settings } },
+        services: {
+          web: { image: "app", secrets: ["staff"], configs: ["sorry"], "x-skein": settings },
+        },
         secrets: { staff: { external: true } },
+        configs: { sorry: { external: true } },
       }),
     );
 
