@@ -35,7 +35,7 @@ export async function answerPair(
   const released =
     path === IMAGES
       ? await untilUnusedAreDeleted(daemon, answers[path] as Image[])
-      : without(answers[path], CHANGING[path] ?? []);
+      : without(withoutProxyConfig(answers[path]), CHANGING[path] ?? []);
   const current = await daemon.read(path);
   if (!growing.includes(path)) return [knownFields(current, released), released];
   const keyOf = ({ ID, Name }: Item): string | undefined => ID ?? Name;
@@ -55,6 +55,17 @@ async function untilUnusedAreDeleted(
     (await daemon.read<Image[]>(IMAGES)).every((each) => isUsed(each) && each.Holders.length > 0),
   );
   return released.filter(isUsed);
+}
+
+/** A release that configures Caddy differently gives the proxy a new secret. */
+function withoutProxyConfig(value: unknown): unknown {
+  const isConfig = (each: unknown): boolean =>
+    isObject(each) && String(each["SecretName"]).startsWith("skein-proxy-config-");
+  return JSON.parse(
+    JSON.stringify(value, (_, each: unknown) =>
+      isConfig(each) ? without(each, ["SecretID", "SecretName"]) : each,
+    ),
+  );
 }
 
 /** Drops the fields at any depth. */
