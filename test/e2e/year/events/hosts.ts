@@ -24,7 +24,7 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
   },
   // The host may also run `web`, which finds no name until its replacement runs.
   "stopped-daemon": {
-    allowance: { ...REBOOT, outageSeconds: 30, alerts: ["quorum"] },
+    allowance: { ...REBOOT, outageSeconds: 30, alerts: ["quorum", "standby"] },
     run: stopDaemon,
   },
   "docker-restart": {
