@@ -45,7 +45,7 @@ test("rollout: scaling, an update, a new network and a new leader do not restart
   await scene.settle();
   const before = scene.proxyTasks;
 
-  for (const change of [withReplicas(0), withReplicas(9), withImage("app:2")]) {
+  for (const change of [withReplicas(9), withReplicas(1), withImage("app:2")]) {
     await scene.updateService("web", change);
     await scene.settle();
   }

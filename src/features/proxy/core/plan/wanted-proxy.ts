@@ -12,7 +12,7 @@ import type { RoutePage } from "../../../../model/proxy/route-page.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import { renderCaddyConfig } from "./caddy-config.ts";
 import { hasHeaderRules } from "./caddy-headers.ts";
-import { ownPage } from "./caddy-pages.ts";
+import { ownPage, pageHandlers } from "./caddy-pages.ts";
 import type { Revision } from "./proxy-spec.ts";
 import type { RouteTable, PlannedRoute } from "./route-table.ts";
 import { isProtected, type Certificate } from "./site.ts";
@@ -51,7 +51,7 @@ export function wantedProxy(
     .filter(({ isIncluded }) => isIncluded)
     .map((route) => ({ ...route, excluded: excludedSubnets(route, table) }));
   const site = {
-    routes: routes.map((route) => ({ ...route, page: undefined })),
+    routes: routes.map((route) => ({ ...route, page: undefined, isStopped: false })),
     thumbprint,
     healthPath,
     accessLog,
@@ -65,12 +65,9 @@ export function wantedProxy(
   const fitting = fittingCertificates(certificates, Math.min(freeBytes, MAX_CERTIFICATE_BYTES));
   const plain = { ...site, certificates: certificates.filter((each) => fitting.has(each)) };
   const plainConfig = renderCaddyConfig(plain);
-  const pageless = routesWithoutRoom(routes, MAX_CONFIG_BYTES - plainConfig.length);
-  const withPages = routes.map((each) =>
-    pageless.includes(each) ? { ...each, page: undefined } : each,
-  );
-  const config = withPages.some(({ page }) => page)
-    ? renderCaddyConfig({ ...plain, routes: withPages })
+  const { paged, pageless } = fittingPages(routes, MAX_CONFIG_BYTES - plainConfig.length);
+  const config = paged.some(({ page, isStopped }) => page ?? isStopped)
+    ? renderCaddyConfig({ ...plain, routes: paged })
     : plainConfig;
   const omitted = certificates.filter((each) => !fitting.has(each));
   const hasProtectedRoutes = site.routes.some(isProtected);
@@ -84,6 +81,23 @@ export function wantedProxy(
     omitted,
     pageless,
   };
+}
+
+/** Pages get the room that certificates leave: first the plain ones of stopped routes, then the services' own. */
+function fittingPages<Route extends PlannedRoute>(
+  routes: readonly Route[],
+  freeBytes: number,
+): { readonly paged: readonly Route[]; readonly pageless: readonly PlannedRoute[] } {
+  const stopBytes = JSON.stringify(pageHandlers(true, undefined)).length;
+  const stops = routes
+    .filter((each) => each.isStopped)
+    .slice(0, Math.max(0, freeBytes / stopBytes));
+  const served = routes.map((each) => ({ ...each, isStopped: stops.includes(each) }));
+  const pageless = routesWithoutRoom(served, freeBytes - stops.length * stopBytes);
+  const paged = served.map((each) =>
+    pageless.includes(each) ? { ...each, page: undefined } : each,
+  );
+  return { paged, pageless };
 }
 
 /** The oldest services keep their pages. Each stopped route has a copy, and the others share one. */
