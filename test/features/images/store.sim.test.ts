@@ -53,6 +53,7 @@ test.serial("image push: full disks of a majority refuse it, and nothing is left
       "skein_images_bytes 12000",
       "skein_images_missing 1",
       "skein_image_pushes 0",
+      "skein_newer_images 0",
       "skein_kept_images 0",
       "skein_kept_images_failed 0",
       "skein_kept_images_bytes 0",
