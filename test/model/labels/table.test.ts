@@ -86,6 +86,7 @@ test("labels: read returns a typed value, and the default for a missing or inval
 
 /** Valid values of the settings that have no example. */
 const VALUES: Readonly<Record<string, string>> = {
+  "skein.address": "172.30.0.53",
   [LABELS.entryZone.key]: "example.org",
   [LABELS.entryNames.key]: "shop.example.org",
   "skein.publish": "127.0.0.1",
