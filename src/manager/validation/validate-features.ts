@@ -10,9 +10,9 @@ import {
   gateRefusal,
   gatedNode,
   gatesFor,
-  storedFeatureUses,
   type Gate,
 } from "../../model/node/feature-gate.ts";
+import { storedFeatureUses } from "../../model/node/stored-feature-uses.ts";
 import { hasFeature } from "../../model/node/features.ts";
 import { hasHoldLabel } from "../../model/node/hold.ts";
 import { isPilot } from "../../model/node/leadership.ts";

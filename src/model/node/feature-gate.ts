@@ -2,7 +2,6 @@ import {
   NodeRole,
   type Cluster,
   type Node,
-  type Resource,
   type Service,
   type ServiceSpec,
 } from "../generated/types.ts";
@@ -14,15 +13,10 @@ import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { isProxy } from "../proxy/proxy-service.ts";
 import { hasHooks } from "../task/hooks.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
-import { tokenNames } from "../access/api-token.ts";
 import { isDown } from "./condition.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";
-import { hasBackups } from "../status/backup-status.ts";
-import { STANDBY_KIND } from "../status/standby-status.ts";
-import { hasAlerts } from "../status/alert-targets.ts";
-import { PREVIEW_KIND } from "../access/rules/patterns.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -331,29 +325,6 @@ export function featureUses(
     const serviceNames = users.map(({ spec }) => spec.annotations.name);
     return users.length === 0 ? [] : { gate, serviceNames };
   });
-}
-
-/** Returns the gated features that services, the cluster's settings and tokens use. */
-export function storedFeatureUses(store: {
-  readonly services: { all(): readonly Service[] };
-  readonly clusters: { all(): readonly Cluster[] };
-  readonly resources: { all(): readonly Resource[] };
-}): readonly FeatureUse[] {
-  const has = (kind: string): boolean => store.resources.all().some((each) => each.kind === kind);
-  const tokens = tokenNames(store.resources.all()).map((name) => `token ${name}`);
-  return [
-    ...featureUses(store.services.all(), store.clusters.all()[0]),
-    ...(tokens.length > 0 ? [{ gate: GATES.tokens, serviceNames: tokens }] : []),
-    // A volume keeps its standby, and a preview its volumes, after the services are removed.
-    ...(has(STANDBY_KIND) ? [{ gate: GATES.standby, serviceNames: ["volumes"] }] : []),
-    ...(has(PREVIEW_KIND) ? [{ gate: GATES.previews, serviceNames: ["previews"] }] : []),
-    ...(hasAlerts(store.resources.all())
-      ? [{ gate: GATES.alerts, serviceNames: ["skein swarm alerts"] }]
-      : []),
-    ...(hasBackups(store.resources.all())
-      ? [{ gate: GATES.backups, serviceNames: ["skein backup"] }]
-      : []),
-  ];
 }
 
 export function describeUse({ gate, serviceNames }: FeatureUse): string {

@@ -1,10 +1,6 @@
 import { TOKEN_KIND } from "../../../model/access/api-token.ts";
-import {
-  conflictOf,
-  featureUses,
-  gatedNode,
-  storedFeatureUses,
-} from "../../../model/node/feature-gate.ts";
+import { conflictOf, featureUses, gatedNode } from "../../../model/node/feature-gate.ts";
+import { storedFeatureUses } from "../../../model/node/stored-feature-uses.ts";
 import {
   featuresInUse,
   recordFeaturesInUse,
