@@ -11,11 +11,18 @@ export const CHECK_SUBNETS_ROUTE: ApiRoute = {
   path: "/swarm/check-subnets",
   access: "read network",
   summary: "List the nodes that would reject an overlay's subnets. Not part of Docker's API.",
-  query: { subnets: stringParameter(`Separated by commas. The first ${MAX_SUBNETS} count.`) },
+  query: {
+    subnets: stringParameter(`Separated by commas. The first ${MAX_SUBNETS} count.`),
+    ignore: stringParameter("Devices whose routes do not count, likewise."),
+  },
   answers: returns("The reason, by the node's name.", textMap.schema),
   handle: async ({ control, signal, query }) => {
-    const subnets = query.get("subnets")?.split(",", MAX_SUBNETS) ?? [];
-    const request = makeFindListenersRequest({ subnets });
+    const listOf = (name: string): readonly string[] =>
+      query.get(name)?.split(",", MAX_SUBNETS) ?? [];
+    const request = makeFindListenersRequest({
+      subnets: listOf("subnets"),
+      ignoredDevices: listOf("ignore"),
+    });
     return json((await control(OverlaysService.FindListeners, request, signal)).subnetConflicts);
   },
 };

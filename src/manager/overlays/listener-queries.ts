@@ -64,7 +64,7 @@ export class ListenerQueries {
 
 function queriesByNode(
   tx: ReadTx,
-  { hostPorts, taskIds, subnets }: FindListenersRequest,
+  { hostPorts, taskIds, subnets, ignoredDevices }: FindListenersRequest,
 ): ReadonlyMap<string, ListenerQuery> {
   const tasks = taskIds.flatMap((id) => tx.tasks.get(id) ?? []);
   const queries = new Map<string, ListenerQuery>();
@@ -73,7 +73,7 @@ function queriesByNode(
       .filter(({ nodeId }) => nodeId === node.id)
       .flatMap(({ status }) => status.container?.containerId ?? []);
     if (isUp(node) && hostPorts.length + containerIds.length + subnets.length > 0)
-      queries.set(node.id, { hostPorts, containerIds, subnets });
+      queries.set(node.id, { hostPorts, containerIds, subnets, ignoredDevices });
   }
   return queries;
 }

@@ -4661,6 +4661,7 @@ export interface ListenerQuery extends Extensible {
   readonly hostPorts: readonly number[];
   readonly containerIds: readonly string[];
   readonly subnets: readonly string[];
+  readonly ignoredDevices: readonly string[];
 }
 
 /** Creates a ListenerQuery. Omitted fields are absent or zero. */
@@ -4669,6 +4670,7 @@ export function makeListenerQuery(fields: Partial<ListenerQuery> = {}): Listener
     hostPorts: NOTHING,
     containerIds: NOTHING,
     subnets: NOTHING,
+    ignoredDevices: NOTHING,
     ...fields,
   };
 }
@@ -4695,6 +4697,7 @@ export interface FindListenersRequest extends Extensible {
   readonly hostPorts: readonly number[];
   readonly taskIds: readonly string[];
   readonly subnets: readonly string[];
+  readonly ignoredDevices: readonly string[];
 }
 
 /** Creates a FindListenersRequest. Omitted fields are absent or zero. */
@@ -4703,6 +4706,7 @@ export function makeFindListenersRequest(fields: Partial<FindListenersRequest> =
     hostPorts: NOTHING,
     taskIds: NOTHING,
     subnets: NOTHING,
+    ignoredDevices: NOTHING,
     ...fields,
   };
 }

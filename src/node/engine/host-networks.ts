@@ -111,7 +111,7 @@ export function openNetworks(
     networks,
     findListeners: async (query, signal) => [
       ...(await findListeners(run, networks.pidOf, query, signal)),
-      ...(await findSubnetConflicts(kernel, query.subnets, signal)),
+      ...(await findSubnetConflicts(kernel, query, signal)),
     ],
     bridges: (signal) => engine.networks.list(signal),
     dnsCacheStats: () => names.cacheStats(),

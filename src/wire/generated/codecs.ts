@@ -17931,6 +17931,10 @@ export function writeListenerQuery(w: Writer, m: model.ListenerQuery): Writer {
     w.uint32(26);
     w.string(item);
   }
+  for (const item of m.ignoredDevices) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17940,6 +17944,7 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
   let hostPorts: model.ListenerQuery["hostPorts"] = rt.NOTHING;
   let containerIds: model.ListenerQuery["containerIds"] = rt.NOTHING;
   let subnets: model.ListenerQuery["subnets"] = rt.NOTHING;
+  let ignoredDevices: model.ListenerQuery["ignoredDevices"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17965,6 +17970,11 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
         (subnets = rt.grown(subnets)).push(r.string());
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (ignoredDevices = rt.grown(ignoredDevices)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17975,6 +17985,7 @@ export function readListenerQuery(r: Reader, end: number, depth: number): model.
     hostPorts,
     containerIds,
     subnets,
+    ignoredDevices,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -18064,6 +18075,10 @@ export function writeFindListenersRequest(w: Writer, m: model.FindListenersReque
     w.uint32(26);
     w.string(item);
   }
+  for (const item of m.ignoredDevices) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18073,6 +18088,7 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
   let hostPorts: model.FindListenersRequest["hostPorts"] = rt.NOTHING;
   let taskIds: model.FindListenersRequest["taskIds"] = rt.NOTHING;
   let subnets: model.FindListenersRequest["subnets"] = rt.NOTHING;
+  let ignoredDevices: model.FindListenersRequest["ignoredDevices"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18098,6 +18114,11 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
         (subnets = rt.grown(subnets)).push(r.string());
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (ignoredDevices = rt.grown(ignoredDevices)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18108,6 +18129,7 @@ export function readFindListenersRequest(r: Reader, end: number, depth: number):
     hostPorts,
     taskIds,
     subnets,
+    ignoredDevices,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

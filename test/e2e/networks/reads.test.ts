@@ -79,7 +79,7 @@ rigTest(
     t.teardown(() => void own.close());
     const hostPorts = [(own.address() as AddressInfo).port];
 
-    const query = { hostPorts, containerIds: ["web", "ended"], subnets: [] };
+    const query = { hostPorts, containerIds: ["web", "ended"], subnets: [], ignoredDevices: [] };
     const found = await findListeners(programs, (id) => pids.get(id), query, never);
 
     t.deepEqual(

@@ -1,7 +1,11 @@
 import { hostOf } from "../../../base/notation/host-port.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { OperationalError } from "../../../base/errors.ts";
-import { makeNetworkFinding, type NetworkFinding } from "../../../model/generated/types.ts";
+import {
+  makeNetworkFinding,
+  type ListenerQuery,
+  type NetworkFinding,
+} from "../../../model/generated/types.ts";
 import type { Log } from "../../../system/log.ts";
 import type { EngineNetwork, EngineNetworks } from "../../engine/engine-networks.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
@@ -199,11 +203,13 @@ function withRole(role: string, addresses: readonly string[]): readonly VitalAdd
 /** Predicts the guard's verdict on a new network, as far as the host's own routes decide it. */
 export async function findSubnetConflicts(
   kernel: Pick<Kernel, "routes">,
-  subnets: readonly string[],
+  { subnets, ignoredDevices }: ListenerQuery,
   signal: AbortSignal,
 ): Promise<readonly NetworkFinding[]> {
   if (subnets.length === 0) return [];
-  const routes = (await kernel.routes(signal)).filter(isForeignRoute);
+  const routes = (await kernel.routes(signal)).filter(
+    (each) => isForeignRoute(each) && !ignoredDevices.includes(each.device),
+  );
   const host = { vital: routes.flatMap(gatewayOf), managers: [], nodes: [], routes };
   const conflict = new SubnetComparison(host).conflictOf(subnets);
   return conflict ? [makeNetworkFinding({ kind: "subnet", detail: conflict.reason })] : [];

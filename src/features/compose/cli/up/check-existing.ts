@@ -84,19 +84,17 @@ async function subnetProblems(
 ): Promise<readonly string[]> {
   const subnets = (ipam?.config ?? []).flatMap(({ subnet }) => subnet ?? []).join();
   if (!reserved || subnets === "") return [];
+  const ignore = replaced
+    .map(({ Id, Options }) => Options?.[BRIDGE_NAME] ?? `br-${Id.slice(0, 12)}`)
+    .join();
   // An earlier release refuses the addresses later.
   const conflicts = await client
-    .get<Labels>("/swarm/check-subnets", { subnets })
+    .get<Labels>("/swarm/check-subnets", { subnets, ignore })
     .catch(ignoreNotFound);
-  const devices = replaced.map(
-    ({ Id, Options }) => Options?.[BRIDGE_NAME] ?? `br-${Id.slice(0, 12)}`,
+  return Object.entries(conflicts ?? {}).map(
+    ([node, reason]) =>
+      `on ${node}, ${reason}: if that is an unused network in its docker network ls, remove it. Otherwise choose another subnet, and addresses in it`,
   );
-  return Object.entries(conflicts ?? {})
-    .filter(([, reason]) => !devices.some((device) => reason.endsWith(` ${device}`)))
-    .map(
-      ([node, reason]) =>
-        `on ${node}, ${reason}: if that is an unused network in its docker network ls, remove it. Otherwise choose another subnet, and addresses in it`,
-    );
 }
 
 /** The engine would refuse to remove the local network, after an adoption has stopped the site. */

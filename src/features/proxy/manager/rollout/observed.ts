@@ -31,7 +31,12 @@ export function listenerRequest(tx: ReadTx, names: readonly string[]): FindListe
     : names.flatMap((name) => tx.services.byName(name) ?? []);
   const routed = [...new Set(services)].filter(({ spec }) => routesOf(spec).length > 0);
   const taskIds = routed.flatMap((service) => sampleOf(tx, service)).map(({ id }) => id);
-  return { hostPorts: isAll ? Object.values(PUBLISHED_PORTS) : [], taskIds, subnets: [] };
+  return {
+    hostPorts: isAll ? Object.values(PUBLISHED_PORTS) : [],
+    taskIds,
+    subnets: [],
+    ignoredDevices: [],
+  };
 }
 
 /** The oldest and the newest task cover both specs of an update. */
