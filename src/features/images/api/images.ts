@@ -70,6 +70,20 @@ const IMAGE: SchemaBuilder = () =>
 
 const PUSH_ANSWERS = sends("One JSON object per line: Progress, and finally Pushed or Error.");
 
+/** Clients pin a tag with this call. The engine cannot answer it, because it has no token. */
+const DISTRIBUTION_ROUTE: ApiRoute = {
+  method: "GET",
+  path: `/distribution/${STORE_HOST}/{reference*}/json`,
+  access: "read image",
+  summary: "Resolve a tag of the store to its digest and platforms.",
+  answers: returns("The descriptor and the platforms.", anyObject),
+  handle: async (request) => {
+    const { digest, blobs, platforms } = await findImage(request);
+    const size = blobs.find((blob) => blob.digest === digest)?.size;
+    return json({ Descriptor: { digest, size }, Platforms: platforms });
+  },
+};
+
 /** The cluster's image store. Not part of Docker's API, whose `/images` reaches one engine. */
 export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   return [
@@ -118,19 +132,7 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
         return OK;
       },
     },
-    {
-      // Clients pin a tag with this call. The engine cannot answer it, because it has no token.
-      method: "GET",
-      path: `/distribution/${STORE_HOST}/{reference*}/json`,
-      access: "read image",
-      summary: "Resolve a tag of the store to its digest and platforms.",
-      answers: returns("The descriptor and the platforms.", anyObject),
-      handle: async (request) => {
-        const { digest, blobs, platforms } = await findImage(request);
-        const size = blobs.find((blob) => blob.digest === digest)?.size;
-        return json({ Descriptor: { digest, size }, Platforms: platforms });
-      },
-    },
+    DISTRIBUTION_ROUTE,
   ];
 }
 
