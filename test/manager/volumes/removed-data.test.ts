@@ -48,7 +48,7 @@ test("dueData: only the node whose pool lacks room gives up kept data", (t) => {
   t.deepEqual(nodesThatGiveUpData({ error: "h11: its disk has no room for a pool" }), ["h11"]);
 });
 
-test("isPreviewVolume: a project whose name begins like a preview's is none", (t) => {
+test("isPreviewVolume: the volumes of project pr-1_admin do not belong to preview pr-1", (t) => {
   const facts = {
     isPreview: (stack) => stack === "pr-1",
     volumeOwner: (family) => (family === "pr-1_db_data" ? "pr-1" : undefined),
