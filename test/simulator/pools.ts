@@ -28,22 +28,11 @@ import {
   receiveSnapshot,
   sendSnapshot,
 } from "./snapshots.ts";
-import type { SimPool } from "./sim-pool.ts";
+import type { EngineCalls, SimPool } from "./sim-pool.ts";
 import { simRewinds } from "./rewinds.ts";
 
 const STEP_MS = 200;
 const DISK_BYTES = 2 ** 40;
-
-type EngineCalls =
-  | "rewinds"
-  | "promote"
-  | "demote"
-  | "setAside"
-  | "expect"
-  | "adopt"
-  | "expectNew"
-  | "adoptNew"
-  | "dropIfEmpty";
 
 /** The pools of one host. They survive a power loss. */
 export class SimPools {
@@ -122,6 +111,7 @@ export class SimPools {
         if (this.byId.get(id)?.mark?.isUnused)
           await pools.changeMark(id, { isUnused: false }, signal);
       },
+      stageReplacement: (call, name) => orders.stageReplacement(call, name),
       watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
         const wanted = await newVolumesOf(engine, pools, task, signal);
@@ -264,6 +254,12 @@ export class SimPools {
         step(new AbortController().signal, () => {
           if (!this.#pool(id).hasVolumes || this.#volumes.has(name))
             refuse(`it does not expect ${name}`);
+          this.#bind(id, name, this.#volumes.get(staging)?.data ?? refuse("no copy"));
+        }),
+      replace: (id, name, staging, kept) =>
+        step(new AbortController().signal, () => {
+          this.#volumes.checkUnused(name);
+          this.#volumes.rename(name, kept);
           this.#bind(id, name, this.#volumes.get(staging)?.data ?? refuse("no copy"));
         }),
       dropIfEmpty: (id, signal) => request(signal, () => this.#dropIfEmpty(id)),

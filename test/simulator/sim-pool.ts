@@ -13,3 +13,16 @@ export interface SimPool extends SimSnapshots {
   unsendableBases?: readonly string[];
   points?: SimPoints;
 }
+
+/** The calls of `Pools` that need the engine. */
+export type EngineCalls =
+  | "rewinds"
+  | "promote"
+  | "demote"
+  | "setAside"
+  | "expect"
+  | "adopt"
+  | "expectNew"
+  | "adoptNew"
+  | "replace"
+  | "dropIfEmpty";

@@ -91,12 +91,13 @@ export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult 
 }
 
 export interface AnnounceStopRequest extends Extensible {
+  readonly isLasting: boolean;
 }
 
 /** Creates a AnnounceStopRequest. Omitted fields are absent or zero. */
 export function makeAnnounceStopRequest(fields: Partial<AnnounceStopRequest> = {}): AnnounceStopRequest {
   return {
-
+    isLasting: false,
     ...fields,
   };
 }
@@ -620,6 +621,7 @@ export interface RestoreItem extends Extensible {
   readonly inner: Readonly<Record<string, string>>;
   readonly replace: boolean;
   readonly isRehearsal: boolean;
+  readonly keepsPool: boolean;
 }
 
 /** Creates a RestoreItem. Omitted fields are absent or zero. */
@@ -631,6 +633,7 @@ export function makeRestoreItem(fields: Partial<RestoreItem> = {}): RestoreItem 
     inner: NO_ENTRIES,
     replace: false,
     isRehearsal: false,
+    keepsPool: false,
     ...fields,
   };
 }

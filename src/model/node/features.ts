@@ -121,6 +121,7 @@ export const FEATURES = {
   adoptions: sinceLevel(3, "adoptions by the leader"),
   trials: sinceLevel(3, "trials of releases"),
   liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
+  pooledRestores: sinceLevel(3, "restores into a pool"),
   compressedCopies: sinceLevel(3, "compressed moves and rounds"),
   fixedAddresses: sinceLevel(3, "fixed addresses"),
   hostBridges: sinceLevel(3, "services on a host's bridge"),

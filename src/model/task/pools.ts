@@ -9,7 +9,12 @@ export function isPoolId(id: string): boolean {
   return /^[a-z0-9]{1,40}$/.test(id);
 }
 
+/** Returns the directory with a volume's files and labels. */
+export function pooledDirectory(poolId: string, name: string): string {
+  return `${POOL_MOUNTS}/${poolId}/live/${name}`;
+}
+
 /** Returns the directory that the engine binds for a volume in a pool. */
 export function pooledPath(poolId: string, name: string): string {
-  return `${POOL_MOUNTS}/${poolId}/live/${name}/data`;
+  return `${pooledDirectory(poolId, name)}/data`;
 }

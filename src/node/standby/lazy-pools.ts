@@ -5,7 +5,7 @@ import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
-import type { AgentPools, OrderCall } from "../../worker/agent/volumes/carry-out.ts";
+import type { AgentPools, OrderCall, Replacement } from "../../worker/agent/volumes/carry-out.ts";
 import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../worker/engine/engine.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
@@ -58,6 +58,10 @@ export class LazyPools implements AgentPools, VolumePools {
 
   async *carryOut(call: OrderCall): AsyncGenerator<Partial<VolumeReply>> {
     yield* (await this.#open(call.signal)).carryOut(call);
+  }
+
+  async stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined> {
+    return (await this.#open(call.signal)).stageReplacement(call, name);
   }
 
   watchSends(): () => boolean {

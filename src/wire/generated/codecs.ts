@@ -314,20 +314,27 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
 export const LeaseResultCodec: Codec<model.LeaseResult> = rt.codec("LeaseResult", writeLeaseResult, readLeaseResult);
 
 export function writeAnnounceStopRequest(w: Writer, m: model.AnnounceStopRequest): Writer {
-
+  if (m.isLasting) {
+    w.uint32(8);
+    w.bool(m.isLasting);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
 export function readAnnounceStopRequest(r: Reader, end: number, depth: number): model.AnnounceStopRequest {
   rt.checkDepth(depth);
-
+  let isLasting: model.AnnounceStopRequest["isLasting"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
-
+      case 1: {
+        rt.checkWire(tag, 0);
+        isLasting = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -335,7 +342,7 @@ export function readAnnounceStopRequest(r: Reader, end: number, depth: number): 
   }
   rt.checkEnd(r, end);
   return {
-
+    isLasting,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -2258,6 +2265,10 @@ export function writeRestoreItem(w: Writer, m: model.RestoreItem): Writer {
     w.uint32(64);
     w.bool(m.isRehearsal);
   }
+  if (m.keepsPool) {
+    w.uint32(72);
+    w.bool(m.keepsPool);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2272,6 +2283,7 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
   let inner: model.RestoreItem["inner"] = rt.NO_ENTRIES;
   let replace: model.RestoreItem["replace"] = false;
   let isRehearsal: model.RestoreItem["isRehearsal"] = false;
+  let keepsPool: model.RestoreItem["keepsPool"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2317,6 +2329,11 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
         isRehearsal = r.bool();
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 0);
+        keepsPool = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2332,6 +2349,7 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
     inner,
     replace,
     isRehearsal,
+    keepsPool,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

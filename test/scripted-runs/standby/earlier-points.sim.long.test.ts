@@ -114,13 +114,14 @@ test.serial("earlier points: without a standby, they follow a move as difference
 test.serial(
   "earlier points: they follow a restored backup, and its plan names the condition",
   async (t) => {
-    const { scene, cluster, skein, copies, rewound } = await withPoints();
+    const { scene, cluster, third, skein, copies, rewound } = await withPoints();
     await skein("backups enable /store --schedule off");
     await skein("backups run");
 
     t.notRegex(await scene.restore("data --as copy"), /history/);
+    t.notRegex(await scene.restore("data wal"), /history/);
     t.regex(
-      await scene.restore("data wal"),
+      await scene.restore(`data wal --node ${third}`),
       /history, \d points? from .* follows only if.*Restore data/s,
     );
     await cluster.sim.advance(120_000);

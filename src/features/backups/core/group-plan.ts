@@ -6,16 +6,20 @@ import { isLost, livingHomeProblem } from "../../../manager/volumes/core/backup-
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { directoryPath, occupiedProblem } from "../../../manager/volumes/core/directories.ts";
 import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
+import { dataProblem } from "../../../manager/volumes/core/problems.ts";
 import { summaryOf, usesByName } from "../../../manager/volumes/core/summaries.ts";
 import {
+  currentHome,
   isExternalOn,
   supersededIdsOf,
   type VolumeView,
 } from "../../../manager/volumes/core/volume-view.ts";
+import { poolOn, standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { innerDirectories, type DataGroup } from "./restore-plan.ts";
 
 type Request = Pick<RestoreVolumesRequest, "lost" | "newName">;
-type Draft = GroupPlan<Omit<RestoreItem, "replace">>;
+type Draft = GroupPlan<Omit<RestoreItem, "replace" | "keepsPool">>;
 
 export interface GroupPlan<Item = RestoreItem> {
   readonly items: readonly Item[];
@@ -52,10 +56,22 @@ export function planOn(
   const isInPlace = !request.lost && request.newName === "";
   const items = draft.items.map((item) => {
     const isSuperseded = supersededIdsOf(view, item.name).includes(draft.target.id);
-    return { ...item, replace: isInPlace || isSuperseded };
+    const keepsPool = isInPlace && hasSoundPool(view, item.name, draft.target);
+    return { ...item, replace: isInPlace || isSuperseded, keepsPool };
   });
   const uses = usesToStop(view, request, draft);
   return uses.ok ? ok({ ...draft, items }) : uses;
+}
+
+function hasSoundPool(view: VolumeView, name: string, target: Node): boolean {
+  const home = currentHome(view, name);
+  return (
+    home?.nodeId === target.id &&
+    hasFeature(target, FEATURES.pooledRestores) &&
+    poolOn(view, target.id, name) !== "" &&
+    dataProblem(view, home) === undefined &&
+    !standbyRecordOf(view, name)?.homeCheck?.damage
+  );
 }
 
 /** Returns the uses that must stop. Runs again after the download, during which anything may change. */

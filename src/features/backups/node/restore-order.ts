@@ -5,7 +5,7 @@ import {
   type RestoreItem,
   type VolumeReply,
 } from "../../../model/generated/types.ts";
-import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import type { OrderCall, Replacement } from "../../../worker/agent/volumes/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
 import { repliesOf, type SendReply } from "../../../worker/agent/volumes/replies.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
@@ -32,6 +32,7 @@ async function restoreItems(call: OrderCall, download: Download, reply: SendRepl
     item,
     staging: `${call.staging}-${at}`,
   }));
+  const replacements = new Map<RestoreItem, Replacement | undefined>();
   for (const { item, staging } of items) {
     const write = (directory: string): Promise<void> =>
       download(
@@ -47,6 +48,8 @@ async function restoreItems(call: OrderCall, download: Download, reply: SendRepl
       signal,
       item.path === "" ? undefined : item,
     );
+    if (item.keepsPool)
+      replacements.set(item, await call.pools?.stageReplacement({ ...call, staging }, item.name));
   }
   const permission = await input()[Symbol.asyncIterator]().next();
   if (permission.done === true) throw new OperationalError("cancelled", "the restore was given up");
@@ -57,7 +60,7 @@ async function restoreItems(call: OrderCall, download: Download, reply: SendRepl
   for (const { item } of items.slice(1))
     if (item.replace) await volumes.mark(item.name, true, lasting.signal);
   for (const { item, staging } of items) {
-    const keptAs = await putInPlace({ ...lasting, staging }, item);
+    const keptAs = await putInPlace({ ...lasting, staging }, item, replacements.get(item));
     for (const [name, path] of Object.entries(item.inner))
       await volumes.link(name, path, lasting.signal);
     for (const name of [item.name, ...Object.keys(item.inner)]) {
@@ -74,6 +77,7 @@ async function restoreItems(call: OrderCall, download: Download, reply: SendRepl
 async function putInPlace(
   { volumes, staging, signal }: OrderCall,
   item: RestoreItem,
+  inPool: Replacement | undefined,
 ): Promise<string> {
   const { name, path, labels, replace } = item;
   if (path !== "") return volumes.publishDirectory(staging, name, item, signal);
@@ -82,6 +86,6 @@ async function putInPlace(
     return "";
   }
   const kept = replacedName(name, staging);
-  await volumes.replace(staging, name, kept, signal);
+  await (inPool ? inPool(kept) : volumes.replace(staging, name, kept, signal));
   return kept;
 }

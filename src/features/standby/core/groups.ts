@@ -1,6 +1,7 @@
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { directoryPath } from "../../../manager/volumes/core/directories.ts";
 import { located } from "../../../manager/volumes/core/groups.ts";
+import { recordedIdentity } from "../../../manager/volumes/core/identity.ts";
 import { mountsBeside, type UsesByName } from "../../../manager/volumes/core/move-plan.ts";
 import { poolOn, standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
@@ -32,6 +33,8 @@ export interface StandbyGroup {
   readonly poolId: string;
   /** Those of `names` that are not in that pool. */
   readonly strays: readonly string[];
+  /** The recorded identity of each volume's data, by name. */
+  readonly identities: ReadonlyMap<string, string>;
   readonly record: Standby | undefined;
   /** Why the group cannot have a standby. */
   readonly refusal: string | undefined;
@@ -145,7 +148,9 @@ function describe(
   const mode = hasService({ services }) ? keptModeOf(view, { names, services }) : idleMode;
   const refusal = refusalOf(view, { names: all, services });
   const groupUses = names.flatMap((name) => uses.get(name) ?? []);
-  return { names, homeId, services, uses: groupUses, mode, poolId, strays, record, refusal };
+  const identities = new Map(names.map((name) => [name, recordedIdentity(view.homes.get(name))]));
+  const place = { homeId, poolId, strays, identities };
+  return { ...place, names, services, uses: groupUses, mode, record, refusal };
 }
 
 function membersOf(view: VolumeView, uses: UsesByName, seed: string, homeId: string): Members {

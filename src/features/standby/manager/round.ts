@@ -182,5 +182,9 @@ function unchanged(tx: WriteTx, before: StandbyGroup, names: readonly string[]):
   const group = sameGroup(tx, before);
   if (group.poolId !== before.poolId || group.record?.snapshot !== before.record?.snapshot)
     throw new OperationalError("aborted", "the pool has changed during the copy");
-  return names.filter((name) => group.names.includes(name) && !group.strays.includes(name));
+  const isSame = (name: string): boolean =>
+    ["", group.identities.get(name)].includes(before.identities.get(name) ?? "");
+  return names.filter(
+    (name) => group.names.includes(name) && !group.strays.includes(name) && isSame(name),
+  );
 }

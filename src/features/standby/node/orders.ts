@@ -6,12 +6,17 @@ import { isPoolId } from "../../../model/task/pools.ts";
 import { orderRow, type PoolOrderName } from "../../../model/task/order-table.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import {
+  identify,
+  type OrderCall,
+  type Replacement,
+} from "../../../worker/agent/volumes/carry-out.ts";
 import { lineageOf } from "../core/lineage.ts";
 import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import { PoolConversions } from "./pool-conversions.ts";
 import type { Pools } from "./pools.ts";
+import { stageReplacement } from "./replacement.ts";
 import { RoundPace } from "./round-pace.ts";
 import { confirm, describe, receive, send, fill, pin } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
@@ -39,6 +44,10 @@ export class PoolOrders {
     this.#clock = clock;
     this.#host = host;
     this.#pace = new RoundPace(clock);
+  }
+
+  stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined> {
+    return stageReplacement(this.#host, this.#pace, call, name);
   }
 
   watchSends(): () => boolean {

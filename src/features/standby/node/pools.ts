@@ -94,6 +94,8 @@ export interface Pools {
   /** Like `expect` and `adopt`, for a volume that does not exist yet. They may run beside a round. */
   expectNew(id: string, name: string, signal: AbortSignal): Promise<DirectoryTarget | undefined>;
   adoptNew(id: string, name: string, staging: string): Promise<void>;
+  /** Does `setAside` and `adoptNew`, with no snapshot between them. The volume keeps its labels. */
+  replace(id: string, name: string, staging: string, kept: string): Promise<void>;
   /** Deletes a pool that `expect` has created and that got no volume. */
   dropIfEmpty(id: string, signal: AbortSignal): Promise<void>;
 }

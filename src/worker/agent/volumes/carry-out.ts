@@ -21,6 +21,9 @@ import type { PoolCopies } from "./copy-reader.ts";
 /** Carries out the orders that have a repository. */
 export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeReply>>;
 
+/** Gives a volume its staged files, and its present ones to the new volume `kept`. It cannot be cancelled. */
+export type Replacement = (kept: string) => Promise<void>;
+
 /** The agent's entry to src/features/standby. */
 export interface AgentPools extends PoolCopies {
   /** Mounts the pools of the task's volumes. With a standby, it creates the new volumes in one. */
@@ -28,6 +31,8 @@ export interface AgentPools extends PoolCopies {
   /** Records on the disk that a task is about to start on the pool. */
   markUsed(poolId: string, signal: AbortSignal): Promise<void>;
   carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;
+  /** Copies the call's staging volume into the pool of `name`. Returns undefined if that cannot take it. */
+  stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined>;
   /** Returns a test that holds once each standby has been sent a snapshot from after this call. */
   watchSends(): () => boolean;
 }

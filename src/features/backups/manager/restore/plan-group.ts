@@ -57,7 +57,9 @@ export async function planGroup(
     const note = unfit || partialText(view, names, group);
     const services = restartedServices(view, names, target);
     for (const { name, snapshot, warning } of backups) {
-      const points = isLost(view, name) ? "" : leftPointsText(view, name, target, group.services);
+      const staysInPool = plan.items.some((item) => item.name === name && item.keepsPool);
+      const points =
+        isLost(view, name) || staysInPool ? "" : leftPointsText(view, name, target, group.services);
       const message = [warning, note, points].filter(Boolean).join("; ");
       report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
     }

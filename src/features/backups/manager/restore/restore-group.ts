@@ -6,6 +6,7 @@ import { poolOn } from "../../../../manager/volumes/core/standby.ts";
 import {
   makeBackupOrder,
   makeVolumeChunk,
+  type RestoreItem,
   type VolumeChunk,
   type VolumeFacts,
   type VolumeHold,
@@ -85,14 +86,12 @@ export function restoreGroup(
       if (call.request.newName === "") recordLosses(tx, plan, call.clock.wallMs());
     });
     log.info("restored volumes", { volume: names.join(", "), nodeId: target.id });
-    for (const { name, snapshot } of items)
-      report({
-        step: "restored",
-        name,
-        snapshot,
-        hostname,
-        keptAs: written.get(name)?.keptAs ?? "",
-      });
+    for (const item of items) {
+      const { name, snapshot } = item;
+      const message = call.store.view((tx) => poolWarning(tx, item));
+      const keptAs = written.get(name)?.keptAs ?? "";
+      report({ step: "restored", name, snapshot, hostname, keptAs, message });
+    }
   };
   const sources = (call.request.newName === "" ? names : call.request.names).map(backupsLock);
   return locks.whileLocked([...names, ...sources], call.signal, restore).finally(release);
@@ -104,6 +103,11 @@ function recordLosses(tx: WriteTx, { items, names }: GroupPlan, nowMs: number): 
     const item = items.find(({ name }) => name === home.name) ?? items[0];
     VOLUME_HOMES.put(tx, home.name, withLoss(home, "restore", item?.snapshot?.timeMs ?? 0, nowMs));
   }
+}
+
+function poolWarning(tx: ReadTx, { name, keepsPool }: RestoreItem): string {
+  if (!keepsPool || isInPool(tx, name)) return "";
+  return `its pool is full or damaged, so the data is outside it until the service restarts once more. Keep the old data until "skein volume history ${name}" shows no point to copy`;
 }
 
 function isInPool(tx: ReadTx, name: string): boolean {

@@ -76,13 +76,13 @@ export async function adopt(
 export async function adoptNew(
   deps: AdoptionDeps,
   id: string,
-  name: string,
+  { name, labels }: Pick<Journal, "name" | "labels">,
   staging: string,
 ): Promise<void> {
   if (await deps.volumes.find(name, UNCANCELLED))
     throw refusal(`a volume ${name} was created there just now`);
   const from = await deps.volumes.engine.realPath(staging, UNCANCELLED);
-  await withJournal(deps, id, { name, labels: {} }, () => enterPool(from, id, name));
+  await withJournal(deps, id, { name, labels }, () => enterPool(from, id, name));
 }
 
 async function enterPool(from: string, id: string, name: string): Promise<void> {

@@ -328,8 +328,20 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     return this.#adoptions.run(() => adopt(this, id, name, staging));
   }
 
-  adoptNew(id: string, name: string, staging: string): Promise<void> {
-    return this.#adoptions.run(() => adoptNew(this, id, name, staging));
+  adoptNew(id: string, name: string, staging: string, labels: Labels = {}): Promise<void> {
+    return this.#adoptions.run(() => adoptNew(this, id, { name, labels }, staging));
+  }
+
+  replace(id: string, name: string, staging: string, kept: string): Promise<void> {
+    const { signal } = new AbortController();
+    const exchange = async (): Promise<void> => {
+      const volume = await this.volumes.find(name, signal);
+      if (!volume || poolOf(volume) !== id) throw refusal(`volume ${name} has changed there`);
+      await this.setAside(name, kept, signal);
+      await this.volumes.makeDirectory(id, name, labelsOf(volume));
+      await this.adoptNew(id, name, staging, labelsOf(volume));
+    };
+    return this.rewinds.whileSettled(id, exchange, signal);
   }
 
   readonly deleteFiles = async (id: string, name: string, signal: AbortSignal): Promise<void> => {

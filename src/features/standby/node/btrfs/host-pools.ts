@@ -8,7 +8,11 @@ import { POOL_FILE_PREFIX, isPoolId } from "../../../../model/task/pools.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
 import type { Context } from "../../../../system/context.ts";
 import { RepeatedWarning } from "../../../../system/repeated-warning.ts";
-import type { AgentPools, OrderCall } from "../../../../worker/agent/volumes/carry-out.ts";
+import type {
+  AgentPools,
+  OrderCall,
+  Replacement,
+} from "../../../../worker/agent/volumes/carry-out.ts";
 import type { DockerHttp } from "../../../../worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../../../worker/engine/engine.ts";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
@@ -88,6 +92,11 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
   async *carryOut(call: OrderCall): AsyncGenerator<Partial<VolumeReply>> {
     await this.recover(call.signal);
     yield* this.#orders.carryOut(call);
+  }
+
+  async stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined> {
+    await this.recover(call.signal);
+    return this.#orders.stageReplacement(call, name);
   }
 
   watchSends(): () => boolean {

@@ -58,7 +58,8 @@ export async function volumeNamesIn(directory: string): Promise<readonly string[
   const isDirectory = async (...parts: readonly string[]): Promise<boolean> =>
     (await lstat(join(directory, ...parts)).catch(() => undefined))?.isDirectory() === true;
   const names: string[] = [];
-  for (const name of await entriesOf(directory))
+  // The hidden entries are the staged files of a restore.
+  for (const name of (await entriesOf(directory)).filter((each) => !each.startsWith(".")))
     if ((await isDirectory(name)) && (await isDirectory(name, "data"))) names.push(name);
   return names.sort();
 }
