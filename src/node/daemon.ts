@@ -66,8 +66,8 @@ export class Daemon implements NodeControl {
     return this.#supervisor.resume();
   }
 
-  stop(): Promise<void> {
-    return this.#supervisor.stop();
+  stop(isLasting = false): Promise<void> {
+    return this.#supervisor.stop(isLasting);
   }
 
   get member(): Member | undefined {

@@ -94,23 +94,21 @@ export async function runDaemon(
       daemon.member?.optionsReloaded.set();
       daemon.member?.descriptionChanged.set();
     }, signal);
-    await serveApi({ ...context, monitor, hostSwitch }, daemon, options, signal).finally(() =>
-      monitor.close(),
-    );
-    await daemon.stop();
+    const serving = serveApi({ ...context, monitor, hostSwitch }, daemon, options, signal);
+    await daemon.stop(await serving.finally(() => monitor.close()));
     await hostSwitch?.stop();
   } finally {
     await directory.close();
   }
 }
 
-/** Resumes the membership and serves the API until `signal` aborts. */
+/** Resumes the membership and serves the API until `signal` aborts. Returns true after a hand-over. */
 async function serveApi(
   context: Context & { readonly monitor: Monitor; readonly hostSwitch: LazyTakeover | undefined },
   daemon: Daemon,
   options: DaemonOptions,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const { log } = context;
   const tls = options.tls && (await mutualTls(options.tls));
   using board = await lazyBoard({ ...context, daemon, options, tls });
@@ -141,9 +139,12 @@ async function serveApi(
     // The API stays open for the tasks that use it.
     const { member } = daemon;
     const extendTimeout = (ms: number): Promise<void> => extendStopTimeout(ms, log);
-    if (await isHostStopping())
-      await member?.shutDown?.({ extendTimeout, isPoweringOff: await isPoweringOff() });
-    else if (member && (await isUnitStopping())) await handOver(member, context, extendTimeout);
+    if (!(await isHostStopping()))
+      return (
+        !!member && (await isUnitStopping()) && (await handOver(member, context, extendTimeout))
+      );
+    await member?.shutDown?.({ extendTimeout, isPoweringOff: await isPoweringOff() });
+    return false;
   } finally {
     await api.close();
   }

@@ -33,14 +33,19 @@ export async function shutDown(
 /** Does what `systemctl stop skeind` does. */
 export async function stopUnit(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const [member, { process }] = [cluster.memberOf(machine), machine];
-  if (member && process) await cluster.sim.finish(handOver(member, process, async () => undefined));
-  await stopDaemon(cluster, machine);
+  if (!member || !process) return;
+  const isLasting = await cluster.sim.finish(handOver(member, process, async () => undefined));
+  await stopDaemon(cluster, machine, isLasting);
 }
 
 /** Stops only the daemon, as for a restart, or as SIGTERM does. */
-export async function stopDaemon(cluster: SimCluster, machine: SimMachine): Promise<void> {
+export async function stopDaemon(
+  cluster: SimCluster,
+  machine: SimMachine,
+  isLasting = false,
+): Promise<void> {
   const [member, { process }] = [cluster.memberOf(machine), machine];
   if (!member || !process) return;
-  await cluster.sim.finish(prepareStop(member, process));
+  await cluster.sim.finish(prepareStop(member, process, isLasting));
   machine.kill();
 }

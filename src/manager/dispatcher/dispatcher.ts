@@ -109,8 +109,8 @@ function addressOf({ caller, remoteAddress }: CallContext, { managers }: Dispatc
 /** Skein's additions to the protocol, which need no session. */
 function agentRoutes(deps: DispatcherDeps, leading: () => LeadingDispatcher): readonly Route[] {
   return [
-    serve(AgentsService.AnnounceStop, async (_request, context) => {
-      leading().onStopping(callerIdOf(context));
+    serve(AgentsService.AnnounceStop, async ({ isLasting }, context) => {
+      leading().onStopping(callerIdOf(context), isLasting);
       await deps.onStopping?.(callerIdOf(context));
       return makeAnnounceStopResponse();
     }),

@@ -76,8 +76,8 @@ export class FailureDetector {
     this.#apply(nodeId, { kind: "heartbeat", forwardedBy });
   }
 
-  onStopping(nodeId: string): void {
-    this.#apply(nodeId, { kind: "stopping" });
+  onStopping(nodeId: string, isLasting: boolean): void {
+    this.#apply(nodeId, { kind: "stopping", isLasting });
   }
 
   onSessionOpened(nodeId: string): void {

@@ -167,8 +167,8 @@ export class LeadingDispatcher {
   }
 
   /** Handles a daemon's shutdown announcement. */
-  onStopping(nodeId: string): void {
-    this.#failureDetector.onStopping(nodeId);
+  onStopping(nodeId: string, isLasting: boolean): void {
+    this.#failureDetector.onStopping(nodeId, isLasting);
     this.findings.setStopping(nodeId, true);
   }
 

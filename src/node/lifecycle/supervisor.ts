@@ -153,7 +153,7 @@ export class Supervisor {
   }
 
   /** Shuts down without leaving the swarm. Containers keep running. */
-  async stop(): Promise<void> {
+  async stop(isLasting = false): Promise<void> {
     this.#retryTimer.cancel();
     this.#stopping.abort(new OperationalError("cancelled", "The daemon is stopping"));
     if (this.#phase.kind === "leaving" || this.running?.member.state.phase === "leaving")
@@ -161,7 +161,7 @@ export class Supervisor {
     await this.#restarting;
     const running = this.#detachMember();
     if (!running) return;
-    await prepareStop(running.member, this.#deps);
+    await prepareStop(running.member, this.#deps, isLasting);
     await stopMember(running);
   }
 

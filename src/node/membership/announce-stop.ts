@@ -18,14 +18,17 @@ const RETRY_MS = 200;
 /** Time for the last rounds of a hand-over, beyond the tasks' grace periods. */
 const HAND_OVER_MS = 60_000;
 
-/** Moves the services with `standby: auto` to their standbys. Call it if no daemon follows this one. */
+/**
+ * Moves the services with `standby: auto` to their standbys. Call it if no daemon follows this one.
+ * Returns true if all have left. Without a daemon, the containers that stay cannot find them.
+ */
 export async function handOver(
   member: Member,
   { clock, log }: Pick<Context, "clock" | "log">,
   extendTimeout: (ms: number) => Promise<void>,
-): Promise<void> {
+): Promise<boolean> {
   const tasks = member.assignedTasks().filter(needsDaemon);
-  if (tasks.length === 0) return;
+  if (tasks.length === 0) return false;
   const limitMs = HAND_OVER_MS + Math.max(...tasks.map(stopMsOf));
   await extendTimeout(limitMs);
   log.info("handing over the services that have a standby");
@@ -40,34 +43,39 @@ export async function handOver(
   await withDeadline(clock, limitMs, new AbortController().signal, ask).catch((error: unknown) =>
     log.warn("the services with a standby stay on this node", { reason: messageOf(error) }),
   );
+  return !member.assignedTasks().some(needsDaemon);
 }
 
 /** Call it before an orderly stop of the daemon, while its agent still runs. */
 export async function prepareStop(
   member: Member,
   context: Pick<Context, "clock" | "log">,
+  isLasting = false,
 ): Promise<void> {
   await member.prolongLeases?.();
   // Transferring leadership first saves the cluster an election timeout.
   await member.manager?.transferLeadership();
-  await announceStop(() => member.dialManager(), context, member.assignedTasks());
+  await announceStop(() => member.dialManager(), context, member.assignedTasks(), isLasting);
 }
 
-/** Notifies the managers of a planned stop, so that they wait for this node, which has `tasks`, to return. */
+/** Notifies the managers of a planned stop, so that they wait for this node, which has `tasks`, unless it is lasting. */
 export async function announceStop(
   dialManager: () => Channel,
   { clock, log }: Pick<Context, "clock" | "log">,
   tasks: readonly Task[] = [],
+  isLasting = false,
 ): Promise<void> {
-  const isHome = tasks.some(needsDaemon);
-  const endMs = clock.monotonicMs() + (isHome ? HOME_RETRIES_MS : 0);
+  const isNeeded = isLasting || tasks.some(needsDaemon);
+  const endMs = clock.monotonicMs() + (isNeeded ? HOME_RETRIES_MS : 0);
   const backoff = (): number | undefined => (clock.monotonicMs() < endMs ? RETRY_MS : undefined);
   const never = new AbortController().signal;
   try {
     await retry({ clock, signal: never, backoff }, async () => {
       const channel = dialManager();
       await withDeadline(clock, ANNOUNCE_MS, never, (signal) =>
-        channel.unary(AgentsService.AnnounceStop, makeAnnounceStopRequest(), { signal }),
+        channel.unary(AgentsService.AnnounceStop, makeAnnounceStopRequest({ isLasting }), {
+          signal,
+        }),
       ).finally(() => channel.close());
     });
   } catch (error) {

@@ -1,10 +1,23 @@
 import test from "ava";
 import { NodeSpec_Availability, makePlacement } from "../../../src/model/generated/types.ts";
+import { isDown } from "../../../src/model/node/condition.ts";
 import type { VolumeScene } from "../../features/volumes/scene.ts";
 import { shutDown, stopUnit } from "../../simulator/shut-down.ts";
 import { mounting } from "../../support/volumes.ts";
 import { databaseSpec } from "./ledger.ts";
 import { Scene } from "./scene.ts";
+
+const MANAGERS = ["m1", "m2", "m3"];
+
+/** The database and its standby are on two of three managers. */
+function onManagers(): Promise<Scene> {
+  const spec = databaseSpec("auto");
+  const placement = makePlacement({ constraints: ["node.role==manager"] });
+  const activate = async (volumes: VolumeScene): Promise<void> => {
+    for (const host of MANAGERS) await volumes.setAvailability(host, NodeSpec_Availability.ACTIVE);
+  };
+  return Scene.up({ ...spec, task: { ...spec.task, placement } }, activate, 3);
+}
 
 test.serial("hand-over: a reboot moves the database at once, and leaves nothing", async (t) => {
   const scene = await Scene.up();
@@ -79,17 +92,31 @@ test.serial("hand-over: a stop of the unit moves the database, and no other task
   t.deepEqual([scene.ledger.losses, scene.ledger.failovers], [[], []]);
 });
 
+for (const isLeader of [false, true]) {
+  const title = `hand-over: the tasks that stay on a ${isLeader ? "leader" : "worker"} get no restart's grace`;
+  test.serial(title, async (t) => {
+    const scene = await (isLeader ? onManagers() : Scene.up());
+    const { home, volumes } = scene;
+    const { cluster } = volumes;
+    while (isLeader && cluster.leader?.name !== home) {
+      await cluster.sim.finish(cluster.memberOf(cluster.leader!)!.manager!.transferLeadership());
+      await scene.advance(3_000);
+    }
+    const id = volumes.idOf(home);
+
+    await stopUnit(cluster, scene.machine(home));
+    await scene.advance(5_000);
+
+    t.true(isDown(cluster.view((tx) => tx.nodes.get(id))));
+    t.deepEqual([scene.ledger.losses, scene.ledger.failovers], [[], []]);
+  });
+}
+
 test.serial("hand-over: a stop that ends the majority moves nothing", async (t) => {
-  const spec = databaseSpec("auto");
-  const placement = makePlacement({ constraints: ["node.role==manager"] });
-  const managers = ["m1", "m2", "m3"];
-  const activate = async (volumes: VolumeScene): Promise<void> => {
-    for (const host of managers) await volumes.setAvailability(host, NodeSpec_Availability.ACTIVE);
-  };
-  const scene = await Scene.up({ ...spec, task: { ...spec.task, placement } }, activate, 3);
+  const scene = await onManagers();
   const { home, volumes } = scene;
   const used = [home, (await scene.status()).hostname];
-  await volumes.lose(managers.find((each) => !used.includes(each))!);
+  await volumes.lose(MANAGERS.find((each) => !used.includes(each))!);
 
   await stopUnit(volumes.cluster, scene.machine(home));
 

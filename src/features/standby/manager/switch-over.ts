@@ -40,7 +40,7 @@ import { verifyCopy } from "./verify-copy.ts";
 const SHORT_ROUND_MS = 1_500;
 const MAX_LIVE_ROUNDS = 4;
 
-/** A switch that races a failover. It omits the checks that take long, as a failover does. */
+/** A switch that races a failover. It omits the checks and copies that take long, as a failover does. */
 interface Urgency {
   /** Called once the services have stopped. Every later wait for the home has a limit. */
   readonly onStopped: () => void;
@@ -74,7 +74,7 @@ export async function switchOver(
   const group = urgency
     ? planned
     : await withSoundCopy(call, planned, () => report("checking"), onBytes);
-  await evictReplaced(call, group, () => report("evicting"));
+  if (!urgency) await evictReplaced(call, group, () => report("evicting"));
   await makeWay(call, group);
   await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);
   const lock = { id: newId(entropy), activity: `moved to ${displayName(node)}` };

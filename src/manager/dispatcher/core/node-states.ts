@@ -52,7 +52,7 @@ export type NodeEvent =
   | { readonly kind: "sessionOpened" }
   | { readonly kind: "heartbeat"; readonly forwardedBy?: string | undefined }
   | { readonly kind: "disconnected"; readonly node: Node }
-  | { readonly kind: "stopping" }
+  | { readonly kind: "stopping"; readonly isLasting?: boolean }
   /** Raft may have changed its view of which managers are reachable. */
   | { readonly kind: "recheck" }
   | { readonly kind: "deadline"; readonly node: Node };
@@ -119,14 +119,7 @@ export class NodeStates {
           ? this.#disconnect(awaited, event.node, nowMs)
           : undefined;
       case "stopping":
-        return (
-          awaited &&
-          extended(
-            { ...awaited, stoppingMs: nowMs },
-            "restarting",
-            nowMs + restartTimeoutMs(this.#facts),
-          )
-        );
+        return awaited && this.#stop(awaited, event.isLasting === true, nowMs);
       case "recheck":
         return awaited && this.#recheck(awaited, nowMs);
       case "deadline":
@@ -148,6 +141,14 @@ export class NodeStates {
     const forwarder = forwardedBy === undefined ? undefined : { id: forwardedBy, atMs: nowMs };
     const deadlineMs = nowMs + heartbeatTimeoutMs(this.#facts);
     return { phase: "heard", deadlineMs, forwarder, stoppingMs: state?.stoppingMs };
+  }
+
+  /** A daemon that will not return counts as silent from now on. */
+  #stop(state: AwaitedNode, isLasting: boolean, nowMs: number): NodeState {
+    if (isLasting)
+      return { phase: "restarting", deadlineMs: nowMs + heartbeatTimeoutMs(this.#facts) };
+    const deadlineMs = nowMs + restartTimeoutMs(this.#facts);
+    return extended({ ...state, stoppingMs: nowMs }, "restarting", deadlineMs);
   }
 
   #disconnect(state: AwaitedNode, node: Node, nowMs: number): NodeState {
