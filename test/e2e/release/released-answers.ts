@@ -9,6 +9,11 @@ interface Item {
   readonly Name?: string;
 }
 
+interface Service {
+  readonly Spec: { readonly Name: string };
+  readonly PreviousSpec?: unknown;
+}
+
 interface Image {
   readonly Services: readonly string[];
   readonly Holders: readonly string[];
@@ -32,11 +37,14 @@ export async function answerPair(
   path: string,
   growing: readonly string[] = ["/tasks"],
 ): Promise<readonly [current: unknown, released: unknown]> {
-  const released =
-    path === IMAGES
-      ? await untilUnusedAreDeleted(daemon, answers[path] as Image[])
-      : without(withoutProxyConfig(answers[path]), CHANGING[path] ?? []);
+  const images =
+    path === IMAGES ? await untilUnusedAreDeleted(daemon, answers[path] as Image[]) : undefined;
   const current = await daemon.read(path);
+  const stored =
+    path === "/services"
+      ? withProxyUpdate(answers[path] as Service[], current as Service[])
+      : answers[path];
+  const released = images ?? without(withoutProxyConfig(stored), CHANGING[path] ?? []);
   if (!growing.includes(path)) return [knownFields(current, released), released];
   const keyOf = ({ ID, Name }: Item): string | undefined => ID ?? Name;
   const items = (released as Item[]).map((item) =>
@@ -55,6 +63,18 @@ async function untilUnusedAreDeleted(
     (await daemon.read<Image[]>(IMAGES)).every((each) => isUsed(each) && each.Holders.length > 0),
   );
   return released.filter(isUsed);
+}
+
+/** The proxy's spec becomes the previous one if it has served before its new configuration arrives. */
+function withProxyUpdate(released: readonly Service[], current: readonly Service[]): unknown {
+  const isProxy = ({ Spec }: Service): boolean => Spec.Name === "skein-proxy";
+  const configOf = (service: Service | undefined): string | undefined =>
+    /skein-proxy-config-\w+/.exec(JSON.stringify(service?.PreviousSpec ?? {}))?.[0];
+  return released.map((each) =>
+    isProxy(each) && configOf(each) !== configOf(current.find(isProxy))
+      ? { ...each, PreviousSpec: each.Spec }
+      : each,
+  );
 }
 
 /** A release that configures Caddy differently gives the proxy a new secret. */
