@@ -47,6 +47,9 @@ export function armTripwires(onTrip: OnTrip): () => void {
 
 function trip(name: string): never {
   const error = new TripwireError(`${name} was used while a simulation runs: take it from a seam`);
+  // A report that is cut short must still name the caller.
+  const callers = error.stack?.split("\n").slice(3, 9) ?? [];
+  error.message = [error.message, ...callers].join("\n");
   for (const listener of listeners) listener(error);
   throw error;
 }

@@ -20,6 +20,7 @@ import type { UnaryMethod } from "../../../src/system/rpc.ts";
 import { deployerMethod } from "../../../src/wire/deployer-methods.ts";
 import { ProjectsService } from "../../../src/wire/generated/services.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
+import { outsideClock } from "../../api/support/outside-clock.ts";
 import { RecordedDaemon, type Routes } from "../../cli/recorded-daemon.ts";
 import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
@@ -138,7 +139,7 @@ export class SharedCluster implements AsyncDisposable {
       errorLog(unexpected),
       undefined,
       options,
-      undefined,
+      outsideClock,
       entrance,
     );
     const channel = steppingChannel(this.cluster, this.#queue);
@@ -179,7 +180,7 @@ export class SharedCluster implements AsyncDisposable {
       readTextFile: async (path) => (await read(path)).toString(),
       exists: (path) => existsSync(resolve(folder, path)),
     });
-    // The lock's release is a call too, and closing the server uses real time, which fails a running simulation.
+    // The lock's release is a call too, and must not overlap with the next use of the simulation.
     await untilSettled(this.#queue);
     await api.close();
     await untilSettled(this.#queue);
