@@ -1,6 +1,10 @@
 import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
-import { runTagChecks, type TagQuery } from "../../../src/features/images/manager/tag-checks.ts";
+import {
+  runTagChecks,
+  tagCheckCall,
+  type TagQuery,
+} from "../../../src/features/images/manager/tag-checks.ts";
 import { newerImageAdvice } from "../../../src/manager/board/problems/newer-images.ts";
 import { tagFindings } from "../../../src/manager/replicated-store/records/tag-checks.ts";
 import {
@@ -120,4 +124,22 @@ test("tag checks: a registry that limits the rate gets no further request that d
   scene.answer = () => false;
   await scene.afterHours(24);
   t.deepEqual(scene.advice, []);
+});
+
+test("tag checks: a caller can ask only about an image that a service uses", async (t) => {
+  const scene = new Scene();
+  await scene.add("db", "postgres:18");
+  const compareTag = async ({ source }: TagQuery) => {
+    scene.asked.push(source);
+    return { digest: "sha256:b", hasMoved: false };
+  };
+  const route = tagCheckCall({ store: scene.store, clock: scene.process.clock, compareTag });
+  const handle = route.handler as (request: object, context: object) => Promise<unknown>;
+  const ask = (source: string): Promise<unknown> =>
+    handle({ source, registryAuth: "" }, { signal: new AbortController().signal });
+
+  await t.throwsAsync(ask(`other.invalid/app:1${PIN}`), { message: /no service uses/ });
+  await ask(`postgres:18${PIN}`);
+
+  t.deepEqual(scene.asked, [`postgres:18${PIN}`]);
 });

@@ -9,7 +9,8 @@ export const CHECK_TAG_ROUTE: ApiRoute = {
   method: "POST",
   path: CHECK_TAG_PATH,
   access: "read image",
-  summary: "Ask a registry whether a pinned tag has another image for the nodes' platforms.",
+  summary:
+    "Ask a registry whether a service's pinned tag has another image for the nodes' platforms.",
   query: { reference: stringParameter("NAME:TAG@DIGEST") },
   headers: { "X-Registry-Auth": stringParameter("The login, as for a service.") },
   answers: returns("The tag's digest, and the verdict.", () =>

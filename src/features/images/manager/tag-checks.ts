@@ -8,7 +8,7 @@ import {
   tagFindings,
 } from "../../../manager/replicated-store/records/tag-checks.ts";
 import type { Store, WriteTx } from "../../../manager/store/store.ts";
-import { invalid, unimplemented } from "../../../manager/validation/refuse.ts";
+import { invalid, precondition, unimplemented } from "../../../manager/validation/refuse.ts";
 import { makeTagCheck, type Service, type TagCheck } from "../../../model/generated/types.ts";
 import { loginOf, sourceOf } from "../../../model/images/kept.ts";
 import { registryOf } from "../../../model/images/reference.ts";
@@ -61,6 +61,8 @@ export function tagCheckCall(deps: TagCheckDeps): Route {
     const users = deps.store.view((tx) =>
       tx.services.all().filter((each) => sourceOf(each) === source),
     );
+    // Otherwise any viewer could make the leader contact a host of its choice.
+    if (users.length === 0) precondition("Reference: no service uses this image");
     return checkTag(deps, { source, registryAuth, users }, makeTagCheck(), signal);
   });
 }
