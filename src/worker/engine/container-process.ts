@@ -47,12 +47,17 @@ export function signalProcess(container: ContainerProcess, name: string | number
   }
 }
 
-/** Stops the task's container without the engine, which alone knows the stop signal of its image. */
-export async function stopProcess(task: Task, clock: Clock, signal: AbortSignal): Promise<void> {
+/** Stops the task's container without the engine. */
+export async function stopProcess(
+  task: Task,
+  clock: Clock,
+  signal: AbortSignal,
+  stopSignal = task.spec.container?.stopSignal ?? "",
+): Promise<void> {
   const { container } = task.status;
   if (!container) return;
   const process = { id: container.containerId, status: { container } };
-  const wanted = (task.spec.container?.stopSignal ?? "").toUpperCase().replace(/^SIG/, "");
+  const wanted = stopSignal.toUpperCase().replace(/^SIG/, "");
   const steps = [
     [Number(wanted) || `SIG${wanted || "TERM"}`, graceMsOf(task)],
     ["SIGKILL", KILL_MS],

@@ -47,6 +47,8 @@ const HEALTH_POLL_MS = 500;
 /** Finds the containers of tasks and waits for their state to change. */
 export class ContainerWatch {
   readonly processes: ProcessWatch;
+  /** By task id, for a stop while the engine is down. The container's image may have set the signal. */
+  readonly stopSignals = new Map<string, string>();
   readonly #deps: ContainerWatchDeps;
   /** Ids of tasks whose exit was detected without the engine and is about to be reported. */
   readonly #exited = new Set<string>();
@@ -95,6 +97,8 @@ export class ContainerWatch {
     const path = `/containers/${encodeURIComponent(taskName(task))}/json`;
     const json = await this.#deps.http.call({ path }, signal).catch(ignoreNotFound);
     const container = json && containerView(json, TASK_ID_LABEL);
+    const stopSignal = json?.at("Config", "StopSignal").text();
+    if (stopSignal) this.stopSignals.set(task.id, stopSignal);
     return container?.taskId === task.id ? container : undefined;
   }
 

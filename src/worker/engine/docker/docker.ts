@@ -81,7 +81,8 @@ export class DockerEngine implements Engine {
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
   readonly #reloadProxy: DockerOptions["reloadProxy"];
-  readonly stopProcess = stopProcess;
+  readonly stopProcess: NonNullable<Engine["stopProcess"]> = (task, clock, signal) =>
+    stopProcess(task, clock, signal, this.#containers.stopSignals.get(task.id));
   readonly networks: DockerNetworks;
   readonly volumes: DockerVolumes;
   readonly watchdog: Watchdog | undefined;
@@ -314,6 +315,7 @@ export class DockerEngine implements Engine {
 
   async #removeContainers(taskId: string, signal: AbortSignal): Promise<void> {
     this.#containers.forget(taskId);
+    this.#containers.stopSignals.delete(taskId);
     const { wake, release } = this.#events.watch(taskId);
     try {
       for (;;) {
