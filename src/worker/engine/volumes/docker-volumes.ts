@@ -212,7 +212,7 @@ export class DockerVolumes implements EngineVolumes {
     target?: DirectoryTarget,
   ): Promise<void> {
     const volume = await this.#createScratch(staging, target?.path, signal);
-    await fillStaging(await directoryOf(volume), source, target, signal);
+    await fillStaging(await directoryOf(volume), source, target, this.#clock, signal);
   }
 
   async replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void> {

@@ -2,10 +2,12 @@ import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { bytesText } from "../../../model/board/text.ts";
 import { SINGLE_FILE } from "../../../model/task/origins.ts";
+import type { Clock } from "../../../system/clock.ts";
 import type { DirectoryTarget, FileSource } from "../engine.ts";
 import { exists, refusal, roomAt } from "./directories.ts";
 import { freeBytes, syncFileSystem } from "./disk.ts";
 import type { JsonView } from "../json-view.ts";
+import { syncedWhile } from "./stepwise-sync.ts";
 import { directoryOf, linkOf, nameOf } from "./volume-fields.ts";
 
 /** Fills a staging directory as `unpack` would. */
@@ -13,6 +15,7 @@ export async function fillStaging(
   directory: string,
   source: FileSource,
   target: DirectoryTarget | undefined,
+  clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
   const free = await (target ? roomAt({ ...target, replace: true }) : freeBytes(directory));
@@ -26,7 +29,7 @@ export async function fillStaging(
         `${target.path} has files: use them with "skein volume choose", or name the volume in "skein volume restore"`,
       );
     });
-  await source.write(directory);
+  await syncedWhile(source.write(directory), () => syncFileSystem(directory, signal), clock);
   const [entry, ...others] = await readdir(directory, { withFileTypes: true });
   // A link would give the volume's tasks any path of the host.
   if (!entry || others.length > 0 || !(entry.isDirectory() || entry.isFile()))

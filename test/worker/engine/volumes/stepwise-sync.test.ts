@@ -3,6 +3,7 @@ import test from "ava";
 import {
   SYNC_STEP_BYTES,
   syncedInSteps,
+  syncedWhile,
 } from "../../../../src/worker/engine/volumes/stepwise-sync.ts";
 
 const CHUNK = new Uint8Array(SYNC_STEP_BYTES / 4);
@@ -36,4 +37,20 @@ test("syncedInSteps: a failed sync fails the stream, also the last one", async (
       receive(count, () => Promise.reject(new Error("EIO"))),
       { message: "EIO" },
     );
+});
+
+test("syncedWhile: syncs until the writer ends, and then reports a failed sync", async (t) => {
+  const clock = { sleep: (): Promise<void> => setImmediate() };
+  let syncs = 0;
+  const write = async (): Promise<void> => {
+    for (let turn = 0; turn < 10; turn++) await setImmediate();
+  };
+
+  await syncedWhile(write(), async () => void syncs++, clock);
+  const count = syncs;
+  await write();
+
+  t.true(count > 5 && syncs === count);
+  const fail = (): Promise<void> => Promise.reject(new Error("EIO"));
+  await t.throwsAsync(syncedWhile(write(), fail, clock), { message: "EIO" });
 });
