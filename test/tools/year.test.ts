@@ -1,7 +1,7 @@
 import test from "ava";
 import { makeHistoryStatus } from "../../src/model/generated/types.ts";
 import { isExcused, untilServing } from "../e2e/year/absences.ts";
-import { openAlerts } from "../e2e/year/alerts.ts";
+import { falseAlarms, openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
 import { costsOf, excessFailures } from "../e2e/year/costs.ts";
 import { EVENTS, busyEventsNamed, scheduleOf } from "../e2e/year/events/list.ts";
@@ -383,4 +383,13 @@ test("year: a seed repeats its events, and has every kind before it repeats one"
   t.deepEqual(scheduleOf(7, names, names.length), events);
   t.notDeepEqual(scheduleOf(8, names, names.length), events);
   t.deepEqual([...new Set(events)].toSorted(), names.toSorted());
+});
+
+test("year: the alert of a drain is a false alarm unless that has lasted two minutes", (t) => {
+  const absences = [{ host: "h3", isDrain: true as const, startMs: 0, endMs: 200_000 }];
+  const post = { ...ALERT, key: "volume-drain/3", title: "The volumes of h3 are being moved" };
+  const countAt = (atMs: number): number =>
+    falseAlarms({ ...FAILOVER, absences, alerts: [{ ...post, atMs }] }).length;
+
+  t.deepEqual([countAt(100_000), countAt(120_000)], [1, 0]);
 });

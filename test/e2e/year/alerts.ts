@@ -8,7 +8,7 @@ import {
   overlaps,
   secondsText,
 } from "./costs.ts";
-import { PREVIEW_PREFIX, type Evidence, type Span } from "./evidence.ts";
+import { PREVIEW_PREFIX, type Absence, type Evidence, type Span } from "./evidence.ts";
 
 /** Kinds of problem, as in their keys. */
 const HOST_KINDS = new Set(["down", "sick"]);
@@ -24,6 +24,8 @@ const SERVICE_KINDS = new Set([
 
 /** It is the cause of an outage after a restore. */
 const DUE_MIGRATION = "due";
+/** The manual says that planned work is posted once it has lasted this long. */
+const PLANNED_MS = 120_000;
 
 /** Returns the alerts that had not ended at `atMs`. */
 export function openAlerts(posts: readonly Post[], atMs: number): readonly Post[] {
@@ -76,7 +78,9 @@ function hasCause(post: Post, evidence: Evidence): boolean {
   if (allowance.alerts?.includes(kind)) return true;
   if (SERVICE_KINDS.has(kind))
     return [...earlierVisits, ...visits].some((visit) => !isPrompt(visit) && isRecent(visit));
-  return absences.some((each) => !each.isDrain && isRecent(each) && title.includes(each.host));
+  const explains = ({ isDrain, startMs }: Absence): boolean =>
+    !isDrain || (kind === "volume-drain" && post.atMs - startMs >= PLANNED_MS);
+  return absences.some((each) => explains(each) && isRecent(each) && title.includes(each.host));
 }
 
 function isAboutHost({ key, title = "" }: Post, host: string): boolean {
