@@ -18,11 +18,15 @@ const REASONS = {
   "release/upgrade-paths": "an upgrade separates a service from its data",
   "year/upgrade": "an upgrade under visitors loses a write or a point, or replaces the database",
   "hosts/recover": "the recovery from a lost quorum loses the database, or leaves two writers",
+  "apps/apps": "a real application loses a write in a release, an undo or a power cut",
+  "projects/shared-server":
+    "an adoption behind Traefik loses data, or takes a neighbour's site down",
   // Isolation
   "standby/data-from": "a project's copy sends mail, or writes to the original's files",
   "firewall/firewalls": "a cluster needs or opens more than the documented ports",
   // Availability
   "year/year": "a release, an undo or a failing host costs the visitors more than it may",
+  "year/busy": "a protection turns against a site with much traffic, data and neighbours",
   "entry/readme": "the README's Compose file and commands do not work as they stand",
   "reboot/reboot": "a host's reboot fails requests, or kills Postgres",
   "release/npm-package": "the package does not install or run on a fresh host",
