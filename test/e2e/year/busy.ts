@@ -24,7 +24,7 @@ export const CROWD: Habits = {
 export async function makeBusy(scene: HostsScene, laptop: Laptop): Promise<void> {
   await Promise.all([
     laptop.must("compose exec -T web python3 /app.py fill"),
-    deployPreviews(scene, laptop),
+    deployPreviews(scene, laptop, PREVIEWS),
   ]);
   const filledMs = Date.now();
   const isCopied = async (): Promise<boolean> =>
@@ -32,7 +32,12 @@ export async function makeBusy(scene: HostsScene, laptop: Laptop): Promise<void>
   await until("the standby has the data", isCopied, { withinMs: 600_000, everyMs: 3000 });
 }
 
-async function deployPreviews(scene: HostsScene, laptop: Laptop): Promise<void> {
+/** Returns the variables with which the token's job runs `skein`. */
+export async function deployPreviews(
+  scene: HostsScene,
+  laptop: Laptop,
+  count: number,
+): Promise<string> {
   await laptop.must(`swarm update --token-port ${TOKEN_PORT}`);
   await scene.sh(
     `skein token create --stack '${PREVIEW_PREFIX}*' --domain ${DOMAIN} previews > ../preview-token`,
@@ -41,11 +46,12 @@ async function deployPreviews(scene: HostsScene, laptop: Laptop): Promise<void> 
   const login = `SKEIN_TOKEN=$(cat ../preview-token) SKEIN_HOST=${hosts.join()}`;
   await scene.untilPrinted(`${login} skein node ls`, /Ready/);
   await Promise.all(
-    Array.from({ length: PREVIEWS }, (_, index) =>
+    Array.from({ length: count }, (_, index) =>
       laptop.must(
         `up -f preview.yaml -p ${PREVIEW_PREFIX}${index + 1}`,
         `${login} SITE=${index + 1}.${DOMAIN}`,
       ),
     ),
   );
+  return login;
 }

@@ -30,6 +30,10 @@ export interface Commit extends Readonly<Record<Service, Code>> {
   readonly edit?: (compose: string) => string;
 }
 
+export function addConfirm(compose: string): string {
+  return compose.replace("standby: auto", "$&, confirm: true");
+}
+
 /** The project's sources on the laptop. */
 export class Shop {
   /** The latest good commit. */

@@ -3,6 +3,7 @@ import { unprotected } from "../checks.ts";
 import { PREVIEW_PREFIX, VOLUMES, type Allowance } from "../evidence.ts";
 import { awaitStandby } from "../recover.ts";
 import type { Server } from "../server.ts";
+import { addConfirm } from "../shop.ts";
 import type { Roles, Step, YearEvent } from "../step.ts";
 
 const LOST_HOST: Allowance = { outageSeconds: 60, failures: "early forms", hostLoss: "sudden" };
@@ -89,10 +90,9 @@ function powerCut(role: keyof Roles): YearEvent["run"] {
 
 /** The other events run without `confirm`, which is the default. */
 function withConfirm(fault: YearEvent["run"]): YearEvent["run"] {
-  const edit = (text: string): string => text.replace("standby: auto", "$&, confirm: true");
   return async (step) => {
     const { main } = step.shop;
-    await step.release({ ...main, edit });
+    await step.release({ ...main, edit: addConfirm });
     await step.sleep(10); // Orders for the fault to lose.
     try {
       await fault(step);
