@@ -26,7 +26,8 @@ import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 import { sharedStorageOf } from "../../../../model/task/shared-storage.ts";
-import { memberOrder, type Member } from "../../core/up/member-order.ts";
+import { asMember } from "../../core/up/as-member.ts";
+import { memberOrder } from "../../core/up/member-order.ts";
 import { storageSpecOf } from "./changed-sources.ts";
 import { poolNeedsOf } from "./pool-needs.ts";
 
@@ -60,7 +61,11 @@ export function planProject(
     current && due.some(({ job }) => job === key) ? dueChange(key, current) : [],
   );
   const pending = [...(record?.pending ?? []), ...repeated];
-  const order = memberOrder(planRollout(compared, pending).steps.flatMap(asMember));
+  // The first plan shows which members of a replicated database change. The second orders them.
+  const servers = planRollout(compared, pending).steps.flatMap(asMember);
+  const order = memberOrder(
+    servers.filter(({ spec }) => sharedStorageOf(storageSpecOf(spec.TaskTemplate)).length > 0),
+  );
   const plan = planRollout(
     compared.map((each) => ({ ...each, dependencies: order.get(each.key) ?? each.dependencies })),
     pending,
@@ -72,18 +77,6 @@ export function planProject(
     return keepsLogin ? { ...step, change: { ...step.change, headers: {} } } : step;
   });
   return { ...plan, steps, observed };
-}
-
-function asMember(step: Step): Member | readonly [] {
-  const { key, kind, dependencies, before, change, action } = step;
-  const { converged = true, done = 0 } = before?.assessment ?? {};
-  const isNewOrStopped = converged && done === 0;
-  if (kind !== "server" || isNewOrStopped) return [];
-  if (sharedStorageOf(storageSpecOf(change.spec.TaskTemplate)).length === 0) return [];
-  // An interrupted or failed `up` has begun with this member, so the next one must wait for it too.
-  const isBegun = ["updating", "paused"].includes(before?.service.UpdateStatus?.State ?? "");
-  const isChanged = isBegun || action !== "keep";
-  return { key, dependencies, spec: change.spec, isHealthy: converged || isBegun, isChanged };
 }
 
 /** Marks the unselected jobs that a full deployment would run, so that `up` migrates after `up -V db`. */
