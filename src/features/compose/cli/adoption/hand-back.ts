@@ -86,13 +86,8 @@ async function untilVacant(
 ): Promise<void> {
   if (freesProxy) await untilProxyEnded(context, command);
   const convert = makeConvertRequest({ form: "vacant", name: stack, nodeId, networks });
-  const steps = [
-    {
-      convert,
-      title: undefined,
-      failure: "the data is back, but Compose cannot start yet",
-    },
-  ];
+  const failure = "the data is back, but Compose cannot start yet";
+  const steps = [{ convert, title: undefined, failure }];
   await withProject(context, stack, { command: "down" }, (_held, locked) =>
     runCutover(locked, { stack, steps, services: [], dependencies: [] }),
   );
@@ -173,8 +168,7 @@ function stepsOf(
     title: undefined,
     failure,
   });
-  steps.unshift(engineStep("cleared", []));
-  steps.push(engineStep("containers", containers));
-  // Any failure starts them again.
-  return steps.map((step) => (step === steps.at(-1) ? { ...step, services } : step));
+  // The last step names all services, so that any failure starts them again.
+  const last = { ...engineStep("containers", containers), services };
+  return [engineStep("cleared", []), ...steps, last];
 }

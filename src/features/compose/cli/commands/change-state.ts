@@ -87,10 +87,8 @@ export async function changeState(
       command: ["compose", command, ...keys].join(" "),
       promotes: command === "restart",
     });
-    await untilPagesFollow(
-      context,
-      services.filter((each) => isStopped(each.Spec)),
-    );
+    const started = services.filter((each) => isStopped(each.Spec));
+    await untilPagesFollow(context, started);
   });
 }
 

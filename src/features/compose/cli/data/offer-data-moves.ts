@@ -20,12 +20,8 @@ export async function offerDataMoves(
   effects: EffectList,
 ): Promise<{ carryOver: CarryOver | undefined; conversions: readonly PlannedConversion[] }> {
   const { held, project, paths, cover, deployed, removed } = scope;
-  const carryOver = await offerCarryOver(
-    context,
-    { ...scope, project: cover.unmoved },
-    options,
-    effects,
-  );
+  const unmoved = { ...scope, project: cover.unmoved };
+  const carryOver = await offerCarryOver(context, unmoved, options, effects);
   const specs = [...wantedSpecs(context, project)].flatMap(([key, spec]) =>
     deployed.has(key) ? spec : [],
   );

@@ -162,6 +162,6 @@ export async function tagOnManager(
   await Promise.all(tagging);
 }
 
-function repositoryOf(tag: string): string {
+export function repositoryOf(tag: string): string {
   return tag.slice(0, tag.lastIndexOf(":"));
 }

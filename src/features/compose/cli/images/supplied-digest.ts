@@ -4,6 +4,7 @@ import { splitReference } from "../../../../model/images/reference.ts";
 import { lookUpImage } from "../../../images/cli/image-digest.ts";
 import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 import { runOnBuilder } from "./bake.ts";
+import { repositoryOf } from "./project-pins.ts";
 
 /** Returns the digest under which the repository of the canonical `tag` has an engine's image, if it does. */
 export async function suppliedDigest(
@@ -11,8 +12,7 @@ export async function suppliedDigest(
   tag: string,
   { Id: id, RepoDigests: listed }: ImageInspection,
 ): Promise<string | undefined> {
-  const repository = tag.slice(0, tag.lastIndexOf(":"));
-  const found = listed?.find((each) => canonicalImage(each).startsWith(`${repository}@`));
+  const found = listed?.find((each) => canonicalImage(each).startsWith(`${repositoryOf(tag)}@`));
   if (found === undefined) return undefined;
   const { digest } = splitReference(found);
   // containerd's image store lists the image's own ID for every tag, also for that of a local build.

@@ -68,12 +68,8 @@ export async function applyUp(
     const rest = await moveData(context, deployment, moves, adoption);
     // The new data of a project copy replaces the volumes of its orphans too.
     if (fill) held.trial = undefined;
-    const late = await removeFirst(
-      context,
-      held,
-      rest,
-      isProxyLate ? checked.removed.filter(hasProxyPort) : [],
-    );
+    const ownProxies = isProxyLate ? checked.removed.filter(hasProxyPort) : [];
+    const late = await removeFirst(context, held, rest, ownProxies);
     if (adoption) await replaceCompose(context, plan);
     if (fill) await fillCopy(context, held, fill);
     else await removeVolumes(context, await existingVolumes(context, plan.renewed));

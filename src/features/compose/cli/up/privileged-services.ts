@@ -7,7 +7,7 @@ import { lostChoices, type PinnedProject } from "../../core/up/lost-choices.ts";
 import type { EffectList } from "../project/effect-list.ts";
 
 /** A service that needs an admin keeps nothing that a deployer chose. Its data may depend on that. */
-export function listOwnImages(
+export function listLostChoices(
   context: CommandContext,
   { trust, deployersImages }: HeldProject,
   { project: { model }, unpulled }: PreparedImages,

@@ -38,7 +38,7 @@ import { type CommandContext, orRefuse } from "../../../../cli/command.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import type { UpOptions } from "./up-options.ts";
 import { keepRunningImages } from "./running-images.ts";
-import { listOwnImages } from "./privileged-services.ts";
+import { listLostChoices } from "./privileged-services.ts";
 import { serviceUsers } from "../images/service-users.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import { hasRoutes, offerProxy } from "./offer-proxy.ts";
@@ -113,7 +113,7 @@ export async function resolveProject(
     pull: running ? undefined : options.pull,
     asks: !options.yes && !options.plan,
   });
-  listOwnImages(context, held, images, { existing, selected }, effects);
+  listLostChoices(context, held, images, { existing, selected }, effects);
   const { paths, project } = await withOwners(
     context,
     planned,

@@ -1,6 +1,7 @@
 import type { DataFromOptions } from "../data/data-from-fill.ts";
 import type { AdoptOptions } from "../adoption/find-compose.ts";
 import type { CopyOptions } from "../data/offer-carry-over.ts";
+import type { ImageOptions } from "../images/project-images.ts";
 import type { Deployment } from "../rollout/deploy-release.ts";
 import type { ProxyChoice } from "./offer-proxy.ts";
 
@@ -9,12 +10,8 @@ export interface UpOptions
     DataFromOptions,
     AdoptOptions,
     CopyOptions,
+    Pick<ImageOptions, "pull" | "withRegistryAuth" | "build" | "noBuild">,
     Pick<Deployment, "timeout" | "isRelease" | "noPoint" | "wait" | "isQuick"> {
-  /** Overrides each service's `pull_policy`. */
-  readonly pull?: string | undefined;
-  readonly withRegistryAuth?: boolean | undefined;
-  readonly build?: boolean | undefined;
-  readonly noBuild?: boolean | undefined;
   readonly takeLock?: boolean | undefined;
   readonly proxy?: ProxyChoice | undefined;
 }

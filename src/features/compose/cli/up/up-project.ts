@@ -53,11 +53,8 @@ export async function upProject(
     await reportServices(context, applied.deployment);
     if (!adoption) await awaitProxy(context, applied.plan);
   } catch (error) {
-    throw adoption
-      ? await awaitReturn(context, adoption, error)
-      : options.yes
-        ? error
-        : await offerUndo(context, written.name, error);
+    if (adoption) throw await awaitReturn(context, adoption, error);
+    throw options.yes ? error : await offerUndo(context, written.name, error);
   }
   const { plan, deployment, trial } = applied;
   if (plan.adoption) await reportAdopted(context, plan.adoption);
