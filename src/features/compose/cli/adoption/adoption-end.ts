@@ -27,6 +27,7 @@ export async function reportAdopted(
     ]);
 }
 
+/** Advice on the host's scripts and boot units that still call `docker compose`. */
 export function habitLines({ stack, compose: { host } }: AdoptionPlan): readonly string[] {
   return [
     `In cron jobs and scripts on ${host}, replace "docker compose exec" by "skein compose exec", and likewise for "run" and "restart".`,
@@ -52,7 +53,7 @@ export async function awaitReturn(
     hasBegun = true;
     return phase === "preparing" ? [] : stopLines("service", services);
   };
-  // While it prepares, Compose runs, and will not be stopped.
+  // A cutover that is still preparing has not stopped Compose, and will not once this command has failed.
   const isOver = ({ adoption, phase }: Cutover): boolean =>
     !adoption || (!adoption.isReturning && phase === "preparing");
   const read = (): Promise<unknown> => client.sendAnyway("GET", cutoverPath(stack));

@@ -38,7 +38,7 @@ import { checkWrittenFiles } from "./written-files.ts";
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
-/** Smaller layers have only the likes of PID files. */
+/** A container's writable layer up to this size gets no warning: it holds only PID files and the like. */
 const NOTABLE_BYTES = 64 << 10;
 
 export interface AdoptionPlan {
@@ -111,7 +111,10 @@ export function adoptionSteps({ compose: { nodeId }, data }: AdoptionPlan): read
   ];
 }
 
-/** Returns what the leader stores before the first stop. Call it once the record has the paths. */
+/**
+ * Returns what the leader needs to stop Compose, and to start it again after a failure. Call it
+ * once the record has the paths.
+ */
 export async function describeAdoption(
   { client }: CommandContext,
   { record }: HeldProject,
@@ -145,7 +148,7 @@ export async function describeAdoption(
   });
 }
 
-/** Their anonymous volumes stay. */
+/** Keeps the containers' anonymous volumes. */
 async function removeContainers(
   { client, stdout }: CommandContext,
   containers: readonly ContainerDetails[],

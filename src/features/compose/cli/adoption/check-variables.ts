@@ -5,7 +5,7 @@ import { changedVariables } from "../../core/adoption/changed-variables.ts";
 import type { Project } from "../files/read-project.ts";
 import type { EffectList } from "../project/effect-list.ts";
 
-/** A forgotten `--env-file` would replace a real key by the files' default. */
+/** Adds an effect if the files change a variable of Compose's containers, as after a forgotten `--env-file`. */
 export async function checkVariables(
   context: CommandContext,
   { model }: Project,

@@ -60,7 +60,7 @@ export async function downToCompose(
   writeLines(context.stdout, [next]);
 }
 
-/** Without the same name and files, Compose would start on other data. */
+/** Repeats this command's project flags: with another name or other files, Compose would start on other data. */
 function composeUpLine(files: ProjectFlags): string {
   const flags = Object.entries({
     "-p": files.projectName,
@@ -143,7 +143,7 @@ async function externalWarnings(
   });
 }
 
-/** Compose would otherwise take an older image of that name, or a newer one. */
+/** Returns the tags to give the services' present images on the host, so that Compose starts the same versions. */
 function tagsOf(
   { stack, project }: Scope,
   existing: readonly Service[],
@@ -172,7 +172,7 @@ function namesOf(
   return image === usual ? [usual, `${stack}_${key}`.toLowerCase()] : [image];
 }
 
-/** Returns one for each replica that has volumes which stand for anonymous ones. */
+/** Returns a stopped container for each replica with anonymous volumes. Compose takes the volumes over from it. */
 function stoppedContainersOf(
   stack: string,
   { specs, data }: ProjectStorage,

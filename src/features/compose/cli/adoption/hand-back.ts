@@ -127,7 +127,10 @@ export function checkNotTaken(
   }
 }
 
-/** Returns first what certainly changes. A pool without services is not listed, so the leader checks the rest. */
+/**
+ * Returns the data that must change, followed by the other volumes: the list does not show a pool
+ * without services, so the leader checks those.
+ */
 export function dataToHandBack(
   data: readonly ProjectData[],
   existing: readonly Service[],
@@ -156,7 +159,7 @@ function stepsOf(
     title: mustChange(each, nodeId)
       ? `Copying the last changes of ${dataText(each)} to ${host}`
       : undefined,
-    // They cannot start again once a volume has become a path.
+    // The services cannot start again once a volume has become a path.
     services: each.origin === "" ? [] : services,
     failure,
   }));

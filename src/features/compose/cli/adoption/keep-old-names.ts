@@ -11,7 +11,10 @@ import type { HeldProject } from "../project/held-project.ts";
 import { readRelease } from "../project/project-client.ts";
 import type { ComposeProject } from "./find-compose.ts";
 
-/** Finds Compose 1's names on the adopted containers, the deployed services, or after `down` in the last release. */
+/**
+ * Keeps Compose 1's container names, such as shop_db_1, as aliases. Finds them on adopted
+ * containers, deployed services, or in the last release.
+ */
 export async function keepOldNames(
   { client }: CommandContext,
   { releases }: HeldProject,

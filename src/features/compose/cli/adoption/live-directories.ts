@@ -12,10 +12,13 @@ import type { Project } from "../files/read-project.ts";
 import type { EffectList } from "../project/effect-list.ts";
 import type { ComposeProject } from "./find-compose.ts";
 
-/** Far above what can travel, so the host has files that the copy lacks. */
+/** A larger directory counts as changed: `up` copies only far smaller ones, so the host must have further files. */
 const MAX_BYTES = 256 << 20;
 
-/** Like `planPaths`, but a directory that has changed under its container stays, or else needs consent. */
+/**
+ * Like `planPaths`, but leaves a directory on the host if it has changed since its container was
+ * created. If it must be copied, asks first.
+ */
 export async function planAdoptedPaths(
   context: CommandContext,
   project: Project,

@@ -38,7 +38,10 @@ function isStopped({ State: state }: ContainerSummary): boolean {
   return state === "exited" || state === "created" || state === "dead";
 }
 
-/** For a project that neither Skein nor Compose runs under its name. It would start on empty volumes. */
+/**
+ * Warns, or with `--adopt` refuses, if Compose runs this folder under another name: the new project
+ * would start on empty volumes.
+ */
 export async function checkProjectName(
   { client, stderr }: CommandContext,
   project: Project,

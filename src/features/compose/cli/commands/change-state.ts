@@ -92,7 +92,7 @@ export async function changeState(
   });
 }
 
-/** A stopped site has a page in the proxies' configuration. */
+/** Waits until the proxies have added or removed the maintenance pages of these services' routes. */
 async function untilPagesFollow(
   context: CommandContext,
   services: readonly Service[],

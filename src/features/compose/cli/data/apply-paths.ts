@@ -20,7 +20,7 @@ export interface Binds {
   readonly decision: PathDecision;
   readonly compared: Comparisons;
   readonly traces: Traces;
-  /** Of the files that are sent to each volume. */
+  /** By volume: the owner of the files that are sent to it. */
   readonly owners?: ReadonlyMap<string, Owner>;
 }
 

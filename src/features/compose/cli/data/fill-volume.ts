@@ -47,6 +47,7 @@ export async function fillVolume(
   }
 }
 
+/** Returns the archive of `source` that fills `volume`, whose name tells a single file from a directory. */
 export function archiveFor(
   volume: string,
   context: CommandContext,

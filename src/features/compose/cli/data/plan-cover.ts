@@ -43,6 +43,7 @@ export async function planCover(
   const { name: stack, model } = project;
   if (!deploysPreview(await context.client.stacks(), stack))
     return coverOf(context, project, paths, existing);
+  // A preview keeps the standbys and history that it has, but gets no new ones.
   const deployed = new Map(
     existing.map((each) => [composeNameOf(stack, each), each.Spec.Labels ?? {}]),
   );

@@ -47,7 +47,7 @@ export interface PathPlan {
   readonly project: Project;
   /** The cluster as it will be after `applyPaths`. Absent without paths. */
   readonly cluster?: PathCluster;
-  /** The same, but also for a project that has only volumes. */
+  /** The cluster for `withSharing`. Unlike `cluster`, it is also set for a project that has only volumes. */
   readonly sharing?: PathCluster;
   /** The volumes that get files. */
   readonly filled?: ReadonlySet<string>;

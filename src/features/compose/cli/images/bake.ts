@@ -87,7 +87,7 @@ function folderIn({ env, folder }: CommandContext, variable: string): string | u
   return path ? resolve(folder, path) : undefined;
 }
 
-/** A manager's engine has a node's platform anyway. With several platforms, the project must choose. */
+/** Returns the platform of all nodes, for a build on this machine. Undefined if they differ, or if a manager builds. */
 async function clusterPlatform(context: CommandContext): Promise<string | undefined> {
   if (!(await buildsOnClient(context))) return undefined;
   const [first, ...others] = new Set((await nodePlatforms(context)).map((each) => each.platform));

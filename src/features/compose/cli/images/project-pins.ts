@@ -100,7 +100,7 @@ export class ProjectPins {
     return recorded.filter(({ reference }, index) => found[index]?.reference === reference);
   }
 
-  /** A rebuild for another platform must not restart a database. */
+  /** Keeps `pinned` if `latest` differs only for platforms that no node has, so that no service restarts for it. */
   async #unlessSame(pinned: Pin | undefined, latest: Pin): Promise<Pin> {
     const isKept =
       pinned !== undefined &&
@@ -147,7 +147,10 @@ export class ProjectPins {
   }
 }
 
-/** A pull by digest moves no tag in the engine, where `add` and `docker compose` would find an older image. */
+/**
+ * Moves the tags in the manager's engine, which a pull by digest does not. `ProjectPins.add` and
+ * `docker compose` would find older images.
+ */
 export async function tagOnManager(
   { client }: CommandContext,
   images: readonly ProjectImage[],

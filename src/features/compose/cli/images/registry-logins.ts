@@ -50,7 +50,10 @@ export class RegistryLogins {
     return pin;
   }
 
-  /** Call it after the lookup that has found `latest`. */
+  /**
+   * True if the pins differ only for platforms that no node has. Call it after `lookUp` has found
+   * `latest`, which decides on the login.
+   */
   async isSameOnNodes(pinned: Pin, latest: Pin): Promise<boolean> {
     const { reference } = latest;
     const headers = this.isUsed(reference)

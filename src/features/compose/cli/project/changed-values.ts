@@ -26,7 +26,7 @@ interface Update {
   readonly spec: ServiceSpec;
 }
 
-/** Adds the effects of new values in those of the project's services that are deployed. */
+/** Adds effects if a deployed service would get an empty value, or a new password for its database. */
 export async function listChangedValues(
   context: CommandContext,
   { planned, data, existing, removed }: CheckedStack,
@@ -56,7 +56,7 @@ function isBlank(secret: DataSpec): boolean {
   return isEmptyData(secret) || secret.data?.every((byte) => LINE_ENDS.includes(byte)) === true;
 }
 
-/** Names those of `empty` that replace other data. */
+/** Names those of the `empty` secrets of which a service now uses a version with other data. */
 async function emptiedSecrets(
   { client }: CommandContext,
   stack: string,
@@ -80,7 +80,7 @@ async function emptiedSecrets(
   });
 }
 
-/** `names` never contain a value. */
+/** `names` are printed, so they must not contain values. */
 function listEmptied(names: readonly string[], effects: EffectList): void {
   if (names.length === 0) return;
   const list = listNames(names, Infinity);

@@ -28,7 +28,7 @@ export interface NextSettings {
   readonly constraints: readonly string[];
 }
 
-/** Collects the questions of `up` or `rollback`. Its effects share one, which comes last. */
+/** Collects the questions of `up` or `rollback`. All effects share one question, which comes last. */
 export class EffectList {
   readonly #context: CommandContext;
   readonly #asks: boolean;
@@ -84,7 +84,7 @@ export class EffectList {
       });
   }
 
-  /** Returns the questions. Prints the effects unless one of them will. */
+  /** Returns all questions. If the effects need none, prints their warnings instead. */
   close(): readonly Question[] {
     const lines = this.#effects.flatMap((effect) => [
       `WARNING: ${effectLine(effect)}`,

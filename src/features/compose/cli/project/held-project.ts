@@ -84,7 +84,7 @@ export class HeldProject {
       this.trial = isOpenTrial(answer?.trial) ? answer.trial : undefined;
   }
 
-  /** Returns the trial once it has the sites' present pages. */
+  /** Has the leader probe the project's sites again, and returns the trial with their answers. */
   async askPages(): Promise<Trial | undefined> {
     return (await this.#writer?.send({ asksPages: true }))?.trial;
   }

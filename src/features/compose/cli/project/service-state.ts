@@ -71,7 +71,10 @@ export function needsRetry(observation: Observation): boolean {
   );
 }
 
-/** True for a container with data that a failed release has left running. */
+/**
+ * True for a task on trial that has not answered yet, and can write to a mount. Replacing it could
+ * interrupt a migration.
+ */
 export function mayBeMigrating(task: Task): boolean {
   const writes = (task.Spec.ContainerSpec?.Mounts ?? []).some(
     (mount) => mount.ReadOnly !== true && mount.Type !== "tmpfs",

@@ -37,7 +37,7 @@ export function keepProtections(
     ...(canHavePool(released, current) ? [] : OF_DATA),
     ...(LABELS.route.isSet(labels) ? [] : OF_ROUTES),
   ];
-  // The release's own values stand in for those that it cannot take.
+  // For a protection that the released spec cannot have, it keeps its own labels.
   const isUnfit = ([key]: readonly [string, string]): boolean =>
     unfit.some((each) => each.key === key);
   const offered = Object.fromEntries([

@@ -213,7 +213,7 @@ async function effectsOf(
   const updates = wanted.flatMap(({ key, change: { current, spec } }) =>
     current ? { key, current, spec } : [],
   );
-  // A rewind also returns the password that the database has stored.
+  // With `--data`, the database gets its former password back too, so no client is locked out.
   if (options.withData !== true) listNewPasswords(context, updates, effects);
   await effects.addTakenPorts(wanted.map(({ change }) => change.spec));
   return effects;

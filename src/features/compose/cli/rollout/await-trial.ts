@@ -14,9 +14,12 @@ import { messageOf } from "../../../../base/errors.ts";
 import { RETURNED } from "./trial-watch.ts";
 
 const POLL_MS = 250;
-/** The leader decides at the update limit, unless an outage excuses the release. */
+/**
+ * How long to wait beyond the update limit, at which the leader decides unless there is an outage.
+ * Also limits the wait for a rollback.
+ */
 const VERDICT_MS = 60_000;
-/** A step's own update may pause just before the verdict. */
+/** How long to wait for a verdict after a step has failed: its update may pause just before the leader decides. */
 const LATE_VERDICT_MS = 3000;
 const CONTINUES = "The cluster continues the release's trial. 'skein status' shows its sites.";
 const ENDED = "Another command has ended the release's trial, so nothing is rolled back.";
@@ -40,7 +43,10 @@ export class TrialError extends ExitError {
   }
 }
 
-/** Waits while a page is worse, or with `isWhole` for the trial's end. Returns the trial if it continues. */
+/**
+ * Waits while a site answers worse than before the release, or with `isWhole` until the trial ends.
+ * Returns the trial if it continues.
+ */
 export async function awaitTrial(
   context: CommandContext,
   held: Pick<HeldProject, "trial" | "askPages">,
@@ -105,7 +111,7 @@ export async function withVerdict(
   );
   if (!(verdict instanceof TrialError)) return error;
   const message = messageOf(error);
-  // Nothing else has changed, so the step has said it all.
+  // Two lines name only the failure and what was rolled back, which the step's error does too.
   if (verdict.lines.length === 2 && message.includes(RETURNED)) return error;
   // A paused update, and the refusal of a later step, repeat a line of the verdict.
   const added = verdict.lines.filter(

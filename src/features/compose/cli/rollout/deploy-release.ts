@@ -129,7 +129,10 @@ async function ensurePoint(
   return !noPoint && takePoint(context, { stack, plan, removed, isRollback: restored > 0 });
 }
 
-/** Removes services, except those that must serve until the last step. Returns these. */
+/**
+ * Removes the deployment's `removed` services, except the `kept` ones and those that can serve
+ * until the rollout ends. Returns the exceptions.
+ */
 export async function removeFirst(
   context: CommandContext,
   held: HeldProject,
@@ -151,7 +154,10 @@ export async function removeFirst(
   return late;
 }
 
-/** Executes the steps, and removes the `late` services. Returns those that wait for a promotion. */
+/**
+ * Executes the steps, waits for the trial, and removes the `late` services. Returns the keys of the
+ * services that wait for a promotion.
+ */
 export async function rollOutRest(
   context: CommandContext,
   held: HeldProject,
@@ -177,7 +183,7 @@ export async function rollOutRest(
   const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));
   if (routed.length > 0) await handOverRoutes(context, routed);
   await removeServices(context, observer.stack, late);
-  // The removal opens the trial again, but nothing returns any more.
+  // The removal reopens the trial, which reports a broken site but no longer rolls back.
   if (trial)
     await awaitTrial(context, { trial, askPages: () => held.askPages() }, deployment, false);
   return unfinished;

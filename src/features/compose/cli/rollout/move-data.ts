@@ -11,7 +11,7 @@ import { waitForJobs } from "./start-service.ts";
 import { type DataStep, cutoverServiceOf, runCutover, type CutoverOrder } from "./watch-cutover.ts";
 import { withStorageLabels } from "../../core/trial/plan-return.ts";
 
-/** Has the leader move data under the services. Returns the rest of the deployment. */
+/** Has the leader stop the services whose data moves, and move it. Returns the rest of the deployment. */
 export async function moveData(
   context: CommandContext,
   deployment: Deployment,

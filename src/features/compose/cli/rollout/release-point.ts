@@ -98,7 +98,10 @@ function touchesData({ steps }: ProjectPlan, removed: readonly Service[]): boole
 /** A rollout has failed before any of its containers started. */
 export class UnstartedError extends ExitError {}
 
-/** After a rollback, the observed tasks are the old ones, so the task that caused it counts. */
+/**
+ * True if a container of the step may have run. After a rollback, the observed tasks are the old
+ * ones, so it reads the task that caused it.
+ */
 export async function mayHaveStarted(
   context: CommandContext,
   { action, isUnverified, before }: Step,

@@ -42,7 +42,7 @@ function urlOf({ URL: url, Host, Path }: RouteJson): string {
   return url ?? `https://${Host}${Path}`;
 }
 
-/** Only a task that replaces a running one must answer before it counts as ready. */
+/** True if the step starts a server that was not running. Its tasks count as ready before they answer. */
 function startsCold({ kind, action, before }: Step): boolean {
   const hasRun = before?.tasks.some(({ Status }) => Status.State === "running") === true;
   return kind === "server" && action !== "keep" && !hasRun;

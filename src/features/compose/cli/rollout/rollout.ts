@@ -101,7 +101,10 @@ class Rollout {
     throw new (this.#hasStartedAny ? ExitError : UnstartedError)(lines.join("\n"), code, { cause });
   }
 
-  /** Includes unchanged services, which an interrupted command may have scaled. */
+  /**
+   * Waits until the tasks that scaling down removes have stopped. Includes unchanged services,
+   * which an interrupted command may have scaled.
+   */
   #awaitSurplus(): Promise<void> {
     const { observer, timeout } = this.#options;
     let readCount = 0;

@@ -6,7 +6,10 @@ import { stackServiceSpec } from "./service-spec.ts";
 import type { Question } from "../../core/up/effects.ts";
 import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 
-/** One question for the whole stack, so that a refusal leaves no service deployed. */
+/**
+ * Asks about updates that would run two writers on one volume: once for the stack, so that a
+ * refusal leaves no service deployed.
+ */
 export async function writersQuestions(
   context: CommandContext,
   { planned, data, existing }: CheckedStack,

@@ -35,10 +35,12 @@ import { planUp, gitCommitOf, allDependencies } from "../rollout/plan-up.ts";
 import { inheritedServices } from "../rollout/release-services.ts";
 import type { Trial } from "../../../../model/generated/types.ts";
 
-/** The site is down during an adoption, and its databases need no first start. */
+/**
+ * Shortens the rollout's wait for a crashing service during an adoption: the site is down, and its
+ * databases are already initialized.
+ */
 const PATIENCE_MS = 15_000;
 
-/** What the reports need. */
 export interface AppliedUp {
   readonly plan: UpPlan;
   readonly prepared: PreparedStack;
@@ -66,7 +68,7 @@ export async function applyUp(
   const adoption = plan.adoption && (await describeAdoption(context, held, plan.adoption, around));
   await withRelease(context, held, deployment, async () => {
     const rest = await moveData(context, deployment, moves, adoption);
-    // The new data of a project copy replaces the volumes of its orphans too.
+    // Without a trial, orphans are removed at once. `fillCopy` is about to delete their volumes.
     if (fill) held.trial = undefined;
     const ownProxies = isProxyLate ? checked.removed.filter(hasProxyPort) : [];
     const late = await removeFirst(context, held, rest, ownProxies);
@@ -74,7 +76,7 @@ export async function applyUp(
     if (fill) await fillCopy(context, held, fill);
     else await removeVolumes(context, await existingVolumes(context, plan.renewed));
     const unfinished = await rollOutRest(context, held, rest, late);
-    // The release's success ends the way back to Compose.
+    // The proxy must run before the release succeeds: after that, the leader cannot return the project to Compose.
     if (adoption) await awaitProxy(context, plan);
     return unfinished;
   });
@@ -84,7 +86,7 @@ export async function applyUp(
   return { plan, prepared, deployment, trial: held.trial };
 }
 
-/** The first part of `applyUp`: all that precedes the services. */
+/** The first part of `applyUp`: writes the record, and creates the files and objects that the services need. */
 export async function prepareUp(
   context: CommandContext,
   held: HeldProject,
@@ -126,12 +128,12 @@ function snapshotOfObjects(live: EngineClient, stack: string): Promise<EngineCli
   ]);
 }
 
-/** True if services of the project have the proxy's ports, and serve to the end. */
+/** True if Skein's proxy can start only after the rollout, because the project's own still has its ports. */
 function awaitsOwnProxy({ proxy, adoption, checked }: UpPlan): boolean {
   return proxy !== undefined && !adoption && checked.existing.some(hasProxyPort);
 }
 
-/** The specs need the ids of the secrets and configs, and the steps the present state of the tasks. */
+/** Plans the rollout. `decideUp` cannot: it needs the ids of new secrets and configs, and the present state of the tasks. */
 async function planDeployment(
   context: CommandContext,
   held: HeldProject,
@@ -157,7 +159,7 @@ async function planDeployment(
   };
 }
 
-/** Takes over the ports and the networks' names. */
+/** Enables the proxy and creates the networks, once Compose has released their ports and names. */
 async function replaceCompose(
   context: CommandContext,
   { proxy, checked: { planned } }: UpPlan,

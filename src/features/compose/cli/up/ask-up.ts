@@ -32,7 +32,10 @@ export async function askUp(
   };
 }
 
-/** A question can wait for hours, and the lock does not keep other projects or Compose from the data. */
+/**
+ * Checks again for other writers of the data, which the lock does not exclude while a question
+ * waits. Returns the record with the present volumes.
+ */
 async function checkAgain(
   context: CommandContext,
   { record }: HeldProject,

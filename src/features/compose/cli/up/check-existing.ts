@@ -76,7 +76,10 @@ async function checkNetworks(
   }
 }
 
-/** Files with fixed addresses often choose a range that Docker also gives to its bridges. Those in `replaced` will be gone. */
+/**
+ * Reports subnets that are in use on a node: fixed addresses often lie in a range of Docker's
+ * bridges. Ignores the `replaced` networks.
+ */
 async function subnetProblems(
   client: EngineClient,
   { reserved, ipam }: ComposeNetwork,
@@ -87,7 +90,7 @@ async function subnetProblems(
   const ignore = replaced
     .map(({ Id, Options }) => Options?.[BRIDGE_NAME] ?? `br-${Id.slice(0, 12)}`)
     .join();
-  // An earlier release refuses the addresses later.
+  // Older managers lack this route. They refuse fixed addresses when the services are deployed.
   const conflicts = await client
     .get<Labels>("/swarm/check-subnets", { subnets, ignore })
     .catch(ignoreNotFound);
@@ -97,7 +100,10 @@ async function subnetProblems(
   );
 }
 
-/** The engine would refuse to remove the local network, after an adoption has stopped the site. */
+/**
+ * Reports containers of others on a bridge that an overlay replaces. Its removal would fail, after
+ * an adoption has stopped the site.
+ */
 async function neighbourProblem(
   client: EngineClient,
   stack: string,

@@ -51,9 +51,9 @@ export interface UpPlan extends Replacements {
   readonly options: UpOptions;
   /** The whole project, as it will run. */
   readonly project: Project;
-  /** The selected services with their steps, which `checked` covers. */
+  /** The selected services with their `pre_start` jobs. `checked` covers the same ones. */
   readonly deployed: Services;
-  /** The same without the service of `compose run`. */
+  /** `deployed` without the service of `compose run`. */
   readonly started: Services;
   readonly questions: readonly Question[];
   readonly survivors: readonly Survivor[];
@@ -130,7 +130,7 @@ export async function decideUp(
   };
 }
 
-/** It is newer than that of `resolveProject`, because a build can take long. */
+/** Reads the cluster again, because the builds since the first checks can take long. */
 function snapshotForPlan(live: EngineClient, project: Project): Promise<EngineClient> {
   const { name: stack, model } = project;
   return takeSnapshot(live, (client) => [
@@ -145,7 +145,7 @@ function snapshotForPlan(live: EngineClient, project: Project): Promise<EngineCl
   ]);
 }
 
-/** Adds the steps, and the settings that depend on other services. */
+/** Adds the `pre_start` jobs, and the settings that depend on other services. */
 async function completeServices(
   context: CommandContext,
   { trust }: HeldProject,

@@ -91,7 +91,7 @@ export function hasProxyPort({ Spec: spec }: Service): boolean {
   );
 }
 
-/** Shortens the time between the end of the project's own proxy and the start of Skein's. */
+/** Pulls early, to shorten the outage between the stop of the project's own proxy and the start of Skein's. */
 export async function pullProxyImage(context: CommandContext): Promise<void> {
   const { Spec: spec } = await context.client.get<Swarm>("/swarm");
   await pullAndInspect(context, LABELS.proxyImage.read(spec.Labels), false);

@@ -9,7 +9,7 @@ export async function warnOfOlderCommit(
   folder: string,
 ): Promise<void> {
   const { number, commit = "" } = releases.findLast(hasSucceeded) ?? {};
-  // Another client has written it, and it must not become an option of git.
+  // The commit comes from another client. Only a hash is accepted, so that it cannot be an option of git.
   const [hash] = /^[0-9a-f]{12}/.exec(commit) ?? [];
   if (hash === undefined) return;
   const args = ["-C", folder, "rev-list", "--left-right", "--count", `HEAD...${hash}`, "--"];

@@ -6,7 +6,10 @@ import type { HeldProject } from "../project/held-project.ts";
 import { lostChoices, type PinnedProject } from "../../core/up/lost-choices.ts";
 import type { EffectList } from "../project/effect-list.ts";
 
-/** A service that needs an admin keeps nothing that a deployer chose. Its data may depend on that. */
+/**
+ * Asks before a service that needs an admin loses an image or volume that a deployer chose, because
+ * its data may depend on it.
+ */
 export function listLostChoices(
   context: CommandContext,
   { trust, deployersImages }: HeldProject,

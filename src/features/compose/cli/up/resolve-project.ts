@@ -1,4 +1,5 @@
-// What precedes the plan: the checks that need no image, so that a mistake waits for no build, and the images.
+// The first step of `up`: checks the files, and then prepares the images, so that a mistake is
+// reported before any build.
 
 import type { Project } from "../files/read-project.ts";
 import {
@@ -72,7 +73,10 @@ export interface ResolvedProject {
   readonly compose: ComposeProject | undefined;
   readonly proxy: Offer | undefined;
   readonly paths: PathPlan;
-  /** Set if the leader had to review the files, and they are still the same. */
+  /**
+   * The secrets and configs that were read for the leader's review. Undefined without one, or if
+   * they have changed since.
+   */
   readonly inputs: StackInputs | undefined;
   readonly effects: EffectList;
   readonly images: PreparedImages;
@@ -120,7 +124,7 @@ export async function resolveProject(
     images.project,
     serviceUsers(context, images),
   );
-  // Copies with other owners have other data.
+  // A new owner changes the secret or config that holds a file, so the inputs must be read again.
   const inputs = project === images.project ? checked.inputs : undefined;
   return { ...checked, written, scope, fill, images, paths, project, inputs };
 }

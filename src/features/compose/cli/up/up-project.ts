@@ -69,7 +69,10 @@ export async function upProject(
   if (plan.adoption) writeLines(context.stdout, habitLines(plan.adoption));
 }
 
-/** Offers the rollback with data on a terminal. It asks before it gives up any write. */
+/**
+ * On a terminal, starts `rollback --data` after a trial that only this can undo. That asks first.
+ * Returns the error to report.
+ */
 async function offerUndo(context: CommandContext, name: string, error: unknown): Promise<unknown> {
   const { cause } = error instanceof Error ? error : {};
   const isStuck = cause instanceof TrialError && cause.needsData;
