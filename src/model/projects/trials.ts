@@ -16,6 +16,10 @@ export function ownTrialOf({ trial, lock }: ProjectRecord): Trial | undefined {
   return trial?.release === lock?.release ? trial : undefined;
 }
 
+export function endedTrial({ trial }: ProjectRecord): Trial | undefined {
+  return isOpenTrial(trial) || trial?.phase === "passed" ? { ...trial, phase: "ended" } : trial;
+}
+
 /** Returns the changed services whose release has not proved itself, so that the next one is judged with them. */
 export function unprovenServices({
   trial,

@@ -16,7 +16,7 @@ import {
 import { servicesOf } from "./rollback-points.ts";
 import { isJob } from "../../../manager/orchestrator/mode.ts";
 import { isAway } from "../../../manager/orchestrator/health/outages.ts";
-import { isSite, nameOf } from "../core/trial/pages.ts";
+import { ASK_LIMIT_MS, isSite, nameOf } from "../core/trial/pages.ts";
 import { hasFeature, FEATURES } from "../../../model/node/features.ts";
 import {
   declaredDependencies,
@@ -24,7 +24,6 @@ import {
 } from "../../../manager/replicated-store/records/project-records.ts";
 import type { ControlDeps } from "../../../manager/control-api/control-deps.ts";
 import { watchStore } from "../../../system/async/watch-store.ts";
-import { ASK_LIMIT_MS } from "./trials.ts";
 
 /**
  * Returns the trial after a request for new pages. A release that begins opens one, which keeps the
@@ -74,10 +73,6 @@ export function askedTrial(
       ...declaredDependencies(tx, site).filter((each) => !isKept(each)),
     ],
   });
-}
-
-export function endedTrial({ trial }: ProjectRecord): Trial | undefined {
-  return isOpenTrial(trial) || trial?.phase === "passed" ? { ...trial, phase: "ended" } : trial;
 }
 
 /** Waits until the trial has the pages that were asked for. */

@@ -16,15 +16,13 @@ import type { ProjectRecord, Trial } from "../../../model/generated/types.ts";
 import {
   type WatchedPage,
   nameOf,
-  isSite,
-  needsOf,
+  isRoundAnswered,
   watchedPages,
   withFirstPages,
   type ProjectFacts,
 } from "../core/trial/pages.ts";
 import { excuseTrials, runningJobOf } from "../../../manager/leader/loops/outages.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { pageWorks } from "../../../model/proxy/page.ts";
 import { planReturn, type ServiceReturn } from "../core/trial/plan-return.ts";
 import { TASK_FAILURE } from "../../../model/status/stored-texts.ts";
 import { writeUpdateStatus } from "../../../manager/leader/loops/update-status.ts";
@@ -33,10 +31,6 @@ import { RESULTS } from "../../../model/projects/releases.ts";
 
 /** A verdict also depends on nodes and on the time. */
 const POLL_MS = 500;
-/** Covers a page that gets no answer. After it, the trial goes on without the node's report. */
-export const ASK_LIMIT_MS = 8000;
-/** A site that fails at the start is asked for this long, so that one error does not lower the bar. */
-const FIRST_PAGE_MS = 2500;
 
 /** Judges each project's last release. Its timers are in memory, so a new leader restarts them. */
 export function releaseTrials(deps: LoopDeps): Reconciler {
@@ -92,22 +86,13 @@ function advance(
 ): readonly WatchedPage[] {
   const { name, trial, lock, releases } = project;
   const services = servicesOf(tx, name);
-  const isAsking = trial.phase === "asking";
   for (const each of services) if (trial.returnable.includes(nameOf(each))) excuseTrials(tx, each);
   const facts = { view: tx, trial, services, dependencies: trial.dependencies };
-  const sites = services.filter(isSite);
   const planned = (releases.at(-1)?.changed ?? []).map((key) => serviceNameOf(name, key));
-  const needed = isAsking ? sites.flatMap((each) => needsOf(facts, each)) : [];
-  const subjects = new Set([...sites, ...needed.filter((each) => planned.includes(nameOf(each)))]);
-  const pages = watchedPages(tx, [...subjects], trial.changed);
-  const askedMs = timers.lastedMs(`round ${trial.round}`, true);
-  const mayRecover = ({ service, page }: WatchedPage): boolean =>
-    isAsking && askedMs < FIRST_PAGE_MS && isSite(service) && !pageWorks(page);
-  const isAnswered =
-    askedMs >= ASK_LIMIT_MS ||
-    pages.every((each) => !each.task || (each.round === trial.round && !mayRecover(each)));
+  const pages = watchedPages(facts, trial, planned);
+  const isAnswered = isRoundAnswered(trial, pages, timers.lastedMs(`round ${trial.round}`, true));
   let next = isAnswered ? { ...trial, answeredRound: trial.round } : trial;
-  if (isAsking) {
+  if (trial.phase === "asking") {
     if (isAnswered) next = withFirstPages(next, pages, services);
   } else {
     const isWorking = !!lock?.cutover || runningJobOf(tx, trial) !== undefined;

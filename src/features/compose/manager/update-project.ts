@@ -33,8 +33,8 @@ import {
 } from "./rollback-points.ts";
 import type { Caller } from "../../../model/access/caller.ts";
 import { removePreviewImages } from "../../../manager/access/previews.ts";
-import { endedTrial, askedTrial } from "./open-trial.ts";
-import { ownTrialOf } from "../../../model/projects/trials.ts";
+import { askedTrial } from "./open-trial.ts";
+import { endedTrial, ownTrialOf } from "../../../model/projects/trials.ts";
 
 /** With these limits, a record fits into one log entry. */
 const MAX_REQUEST_BYTES = 256 * 1024;

@@ -20,6 +20,11 @@ import {
 } from "../../../../manager/orchestrator/health/dependencies.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 
+/** Covers a page that gets no answer. After it, the trial goes on without the node's report. */
+export const ASK_LIMIT_MS = 8000;
+/** A site that fails at the start is asked for this long, so that one error does not lower the bar. */
+const FIRST_PAGE_MS = 2500;
+
 export interface WatchedPage {
   /** The route, or the name of a service without one. */
   readonly name: string;
@@ -39,17 +44,23 @@ export function isSite({ spec }: Service): boolean {
   return probesOf(spec).length > 0;
 }
 
-/** A route that is moving counts for the service that the release gives it to. */
+/**
+ * `planned` names the services that the release will change.
+ * A route that is moving counts for the service that the release gives it to.
+ */
 export function watchedPages(
-  view: ClusterView,
-  services: readonly Service[],
-  changed: readonly string[],
+  facts: ProjectFacts,
+  { phase, changed }: Trial,
+  planned: readonly string[],
 ): readonly WatchedPage[] {
+  const sites = facts.services.filter(isSite);
+  const needed = phase === "asking" ? sites.flatMap((each) => needsOf(facts, each)) : [];
+  const backends = needed.filter((each) => planned.includes(nameOf(each)));
   const rank = (service: Service): number => Number(changed.includes(nameOf(service)));
-  const pages = services
+  const pages = [...new Set([...sites, ...backends])]
     .filter(({ spec }) => hasReadiness(spec) && spec.replicated?.replicas !== 0)
     .sort((left, right) => rank(left) - rank(right))
-    .flatMap((service) => pagesOf(view, service));
+    .flatMap((service) => pagesOf(facts.view, service));
   return [...new Map(pages.map((each) => [each.name, each])).values()];
 }
 
@@ -70,6 +81,20 @@ function pagesOf(view: ClusterView, service: Service): readonly WatchedPage[] {
 /** A node watches a task that is not ready only while it asks for its answers. */
 function isAsked(task: Task): boolean {
   return awaitsAnswers(task) || readinessOf(task).isLate === true;
+}
+
+/** True once the nodes have reported the pages of the trial's round, which began `askedMs` ago. */
+export function isRoundAnswered(
+  { phase, round }: Trial,
+  pages: readonly WatchedPage[],
+  askedMs: number,
+): boolean {
+  const mayRecover = ({ service, page }: WatchedPage): boolean =>
+    phase === "asking" && askedMs < FIRST_PAGE_MS && isSite(service) && !pageWorks(page);
+  return (
+    askedMs >= ASK_LIMIT_MS ||
+    pages.every((each) => !each.task || (each.round === round && !mayRecover(each)))
+  );
 }
 
 /** Opens the trial, unless no site works. It may already have the pages of an earlier release. */

@@ -25,12 +25,12 @@ import {
 } from "../../../../model/generated/types.ts";
 import { STACK_LABEL, serviceKeyOf } from "../../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { endedTrial } from "../../../../model/projects/trials.ts";
 import { findProxy, isProxy } from "../../../../model/proxy/proxy-service.ts";
 import { hasStop } from "../../../../model/task/stopped.ts";
 import { newId } from "../../../../system/entropy.ts";
 import { ControlService } from "../../../../wire/generated/services.ts";
 import { awaitedBy } from "../../core/up/cutover-rules.ts";
-import { endedTrial } from "../open-trial.ts";
 import { putCutover } from "./begin.ts";
 import type { CutoverCall } from "./cutover-call.ts";
 
