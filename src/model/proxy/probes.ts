@@ -41,7 +41,7 @@ export function probedPage(
   const path = `${chosen}/`.startsWith(`${route.path}/`) ? chosen : route.path + chosen;
   const inner = routesWithPath(services)
     .filter((each) => each.host === route.host && each.path.length > route.path.length)
-    .flatMap((each) => (isBelow(each.path, route.path) ? each.path : []));
+    .flatMap((each) => (hasPathPrefix(each.path, route.path) ? each.path : []));
   if (LABELS.routeGrpc.read(labels) || inner.length > MAX_INNER_ROUTES) return { host, path };
   const [https, http] = [`https://${host}`, `http://${host}`];
   const origins = { redirect: [https, http], serve: [https], only: [http] };
@@ -57,12 +57,12 @@ export function isInScope(
   { origins, path, inner }: RouteScope,
   { origin, pathname }: { readonly origin: string; readonly pathname: string },
 ): boolean {
-  const contains = (prefix: string): boolean => isBelow(pathname, prefix);
+  const contains = (prefix: string): boolean => hasPathPrefix(pathname, prefix);
   return origins.includes(origin) && contains(path) && !inner.some(contains);
 }
 
 /** Caddy ignores the case of paths. */
-function isBelow(path: string, prefix: string): boolean {
+function hasPathPrefix(path: string, prefix: string): boolean {
   return `${path}/`.toLowerCase().startsWith(`${prefix}/`.toLowerCase());
 }
 

@@ -53,7 +53,7 @@ export function askedTrial(
     !tx.nodes.all().every((each) => hasFeature(each, FEATURES.trials))
   )
     return trial;
-  const isKept = ({ service, on }: ReleaseDependency): boolean =>
+  const isRedeclared = ({ service, on }: ReleaseDependency): boolean =>
     request.dependencies.some((each) =>
       [each.service, each.on].every((key) => key === service || key === on),
     );
@@ -70,7 +70,7 @@ export function askedTrial(
     versions: specVersionsOf(services),
     dependencies: [
       ...request.dependencies,
-      ...declaredDependencies(tx, site).filter((each) => !isKept(each)),
+      ...declaredDependencies(tx, site).filter((each) => !isRedeclared(each)),
     ],
   });
 }

@@ -103,15 +103,15 @@ export const REDIRECTS = hostList<Redirect>("names", {
 
 export const SUBNETS = listOf("addresses", ",", { parse: parseHostSubnet, format: subnetText });
 
-export const SECRET_NAME = nameOf("secret");
-export const CONFIG_NAME = nameOf("config");
+export const SECRET_NAME = objectName("secret");
+export const CONFIG_NAME = objectName("config");
 
-function nameOf(name: string): ValueType<string> {
+function objectName(kind: string): ValueType<string> {
   return {
-    name,
+    name: kind,
     // The error does not quote the value, which could be a password.
     parse: (text) =>
-      /^[\w.-]{1,64}$/.test(text) ? ok(text) : err(`expected the name of a ${name}`),
+      /^[\w.-]{1,64}$/.test(text) ? ok(text) : err(`expected the name of a ${kind}`),
     format: (text) => text,
   };
 }

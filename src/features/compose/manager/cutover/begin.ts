@@ -56,19 +56,10 @@ export function beginCutover(
     wasStopped: hasStop(tx.services.byName(each.name)?.spec),
     isFinished: false,
   }));
-  const own = { id: newId(entropy), caller: callerMetadata(caller) };
+  const own = { id: newId(entropy), caller: callerMetadata(caller), phase: "preparing" } as const;
   putCutover(
     tx,
-    makeCutover({
-      name,
-      dependencies,
-      isHeld,
-      adoption,
-      steps,
-      services,
-      ...own,
-      phase: "preparing",
-    }),
+    makeCutover({ name, dependencies, isHeld, adoption, steps, services, ...own }),
     clock.wallMs(),
   );
 }
@@ -109,7 +100,7 @@ function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
     invalid(`Services: at most ${MAX_BYTES} bytes: split the project`);
   if (stacks && request.isHeld) deny("Held", "an adoption needs the role admin");
   if (stacks && request.adoption) deny("Adoption", "an adoption needs the role admin");
-  if (request.adoption) checkAdoption(tx, request.adoption);
+  if (request.adoption) checkAdoptionFields(tx, request.adoption);
   if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   for (const { release, copy, convert } of steps) {
     if ([release, copy, convert].filter(Boolean).length !== 1)
@@ -125,7 +116,7 @@ function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
   }
 }
 
-function checkAdoption(tx: ReadTx, { nodeId, containers }: ComposeAdoption): void {
+function checkAdoptionFields(tx: ReadTx, { nodeId, containers }: ComposeAdoption): void {
   const node = tx.nodes.get(nodeId) ?? invalid("Adoption.NodeID: give the ID of a node");
   if (!hasFeature(node, FEATURES.adoptions))
     precondition(

@@ -44,14 +44,9 @@ export function beginReturn(tx: WriteTx, { cutover, entropy, clock }: CutoverCal
   const { name, dependencies, caller, obstacle } = cutover;
   const adoption = { ...must(cutover.adoption, "only an adoption returns"), isReturning: true };
   const project = must(PROJECTS.get(tx, name), "a cutover keeps its project's record");
-  const {
-    id: formerId,
-    author,
-    caller: by,
-    at,
-    release,
-  } = must(project.lock, "it has been locked");
-  if (caller[LOCK_KEY] !== `${name} ${formerId}`) precondition("another command has the lock");
+  const former = must(project.lock, "it has been locked");
+  const { author, caller: by, at, release } = former;
+  if (caller[LOCK_KEY] !== `${name} ${former.id}`) precondition("another command has the lock");
   const id = newId(entropy);
   const lock = makeProjectLock({ id, command: "down", author, caller: by, at, isReleased: true });
   // Nothing of the release remains.
@@ -139,7 +134,8 @@ function isBack(tx: ReadTx, { name: project }: Cutover, adoption: ComposeAdoptio
   const isPlain = ([name, origin]: readonly [string, string]): boolean => {
     const home = currentHome(view, name);
     return (
-      origin + poolOn(view, adoption.nodeId, name) === "" &&
+      origin === "" &&
+      poolOn(view, adoption.nodeId, name) === "" &&
       home?.nodeId === adoption.nodeId &&
       !home.hold
     );
