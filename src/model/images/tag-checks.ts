@@ -24,6 +24,7 @@ export interface CheckedService {
 
 export interface TagFindings {
   readonly checked: readonly CheckedService[];
+  /** When moved tags were last announced. */
   readonly newsMs: number;
 }
 
@@ -64,7 +65,7 @@ export function platformsFor(services: readonly Service[], nodes: readonly Node[
   return [...new Set(nodes.filter(suits).map(platformOf))].filter(Boolean).sort().join();
 }
 
-/** A new project has just looked its tags up. The clock may have been set back. */
+/** The first interval starts with the oldest service, whose `up` has looked its tag up. The clock may have been set back. */
 export function isCheckDue(
   { checkedMs }: TagCheckTimes,
   services: readonly Service[],

@@ -9,8 +9,8 @@ export const COMPOSE_LABELS = {
   /** Both are lists with commas. */
   files: "com.docker.compose.project.config_files",
   envFiles: "com.docker.compose.project.environment_file",
-  /** Compose ignores a container without it, and replaces one with another value. */
   version: "com.docker.compose.version",
+  /** Compose ignores a container without it, and replaces one with another value. */
   configHash: "com.docker.compose.config-hash",
 } as const;
 

@@ -47,7 +47,7 @@ export function findingOf(node: AnyNode): Finding | undefined {
   return parsed.get(labels);
 }
 
-/** Omits the twins, each of which is the problem of one service. */
+/** Omits twins: a second copy of a service outside Skein is a problem of that service, not of the host. */
 export function hostFindingOf(node: AnyNode): Finding | undefined {
   const finding = findingOf(node);
   const symptoms = finding?.symptoms.filter(({ kind }) => kind !== "twin") ?? [];

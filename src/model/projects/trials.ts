@@ -2,7 +2,7 @@ import type { Trial, ProjectRecord, Service } from "../generated/types.ts";
 import { specVersionOf } from "../labels/early-pull.ts";
 import { hasSucceeded } from "./releases.ts";
 
-/** How long a trial lasts after the last step, and how long a page may be worse. */
+/** How long the leader watches a release's pages after its last step, and how long one may be broken. */
 export const TRIAL_MS = 30_000;
 
 export function isOpenTrial(

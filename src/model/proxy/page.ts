@@ -43,6 +43,7 @@ export function pageWorks(page: string | undefined): boolean {
   return page === "ok" || page === "answer" || page === "missing";
 }
 
+/** True if a working page fails now, or one that had the status 2xx is missing. */
 export function isWorse(before: string | undefined, now: Page): boolean {
   return pageWorks(now) ? before === "ok" && now === "missing" : pageWorks(before);
 }

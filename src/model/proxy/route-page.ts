@@ -18,7 +18,10 @@ interface Configs {
   byName(name: string): Config | undefined;
 }
 
-/** In a stack, only a reference counts: it selects the version, and a deployer's rights cover it. */
+/**
+ * Returns the page that visitors get while the service is down. In a stack, the config must be among the
+ * service's own: that reference selects its version, and is checked against a deployer's rights.
+ */
 export function routePageOf(
   spec: ServiceSpec,
   configs: Configs,
@@ -38,7 +41,7 @@ export function routePageOf(
   return page.ok ? page : refusal(page.error);
 }
 
-/** A dry run has no data. */
+/** In a dry run, a new config has no data. */
 const pageIn = memoize(({ id, spec }: Config): Result<RoutePage | undefined, string> => {
   const html = parsePage(spec.data);
   if (!html.ok) return html;

@@ -138,6 +138,7 @@ export const isVolumeInUse = (error: string): boolean => error.includes("volume 
 export const reportsNoRoom = (error: string, host: string): boolean =>
   ` ${error}`.includes(` ${host}: its disk has no room`);
 export const CANNOT_GROW = "and cannot grow";
+/** The warning about a standby's pool starts with "on HOST". */
 export const warnsOfStandby = (spaceWarning: string): boolean => spaceWarning.startsWith("on ");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);

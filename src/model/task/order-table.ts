@@ -1,4 +1,5 @@
-// The orders with which the leader drives all work on volumes.
+// The orders with which the leader drives all work on volumes. A pool is a Btrfs file system with volumes,
+// and a standby is its copy on another node.
 
 import { ownValue } from "../../base/object/own-value.ts";
 
@@ -9,8 +10,8 @@ interface Row {
    */
   readonly kind: "plain" | "staging" | "poll" | "round";
   /**
-   * The time of a "long" order grows with the data, so it must run beside the standby's rounds while the
-   * services run. A "slow" one can take many seconds for other reasons. A round has only the changes: it is "short".
+   * The time of a "long" order grows with the data, so it must not block the standby's updates while the
+   * services run. Those send only the changes, and are "short". A "slow" order can take many seconds for other reasons.
    */
   readonly time: "short" | "slow" | "long";
 }

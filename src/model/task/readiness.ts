@@ -38,7 +38,7 @@ export interface TaskProbe {
   readonly request?: ProbeRequest;
   /** The task runs once it has given this answer. */
   readonly needs: Answer;
-  /** The page of the task that it replaces. A worse one only `responds`. */
+  /** The page of the task that this one replaces. A worse page counts as `responds`, not as `works`. */
   readonly before?: Page | undefined;
 }
 
@@ -162,6 +162,7 @@ export function hasNeverListened(task: Task): boolean {
   return isLate && probes.every((each) => answerOf(task, each) === ANSWERS.none);
 }
 
+/** Reads a reason such as `probes:2:80=3o,5432=1:0:7:o`: round, answers with pages, `wroteNothing` and `watch`. */
 export function probeReportOf({ unknownFields }: TaskStatus): ProbeReport {
   const [kind, round, list = "", writes, watchRound, letters = ""] =
     reasonIn(unknownFields, "")?.split(":") ?? [];

@@ -53,7 +53,7 @@ export function sourcesOf(spec: TaskSpec): readonly string[] {
   );
 }
 
-/** Returns the paths in the container at which a task writes those. */
+/** Returns the paths in the container at which a task mounts `sourcesOf(spec)`. */
 export function targetsOf(spec: TaskSpec): readonly string[] {
   const sources = sourcesOf(spec);
   return mountsOf(spec).flatMap(({ source, target }) => (sources.includes(source) ? target : []));

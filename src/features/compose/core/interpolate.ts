@@ -9,7 +9,7 @@ export type Dialect = "stack" | "project";
 /** The value of a variable, or undefined when it is not set. */
 export interface Lookup {
   (name: string): string | undefined;
-  /** True if the variable comes from a file, in which its value uses an unset one. */
+  /** True for `URL` if an env file has `URL=db:${UNSET}`. A function that wraps a lookup must copy this. */
   readonly isIncomplete?: ((name: string) => boolean) | undefined;
 }
 

@@ -5,7 +5,10 @@ export interface Position {
   readonly line: number;
   /** 1-based. */
   readonly column: number;
-  /** True if the text there has an unset variable without a default. Every form of a value keeps its position. */
+  /**
+   * True if the text there has an unset variable without a default. The mark is part of the position,
+   * because that survives the rewriting of a value into its long form.
+   */
   readonly hasUnset?: boolean;
 }
 

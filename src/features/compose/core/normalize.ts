@@ -49,8 +49,8 @@ export function normalize(
   };
   const document = editAll(withBuildContexts(withoutResets(merged), "."), [
     ["services.*", ifEnabled],
-    // An unset variable leaves an empty text, which means the default.
     ["services.*", onMap(withUnsetMark)],
+    // An unset variable leaves an empty text, which means the default.
     ["services.*.*", (node) => (textOf(node) === "" ? undefined : node)],
     ["services.*.volumes.*.target", onText((path) => path.replace(/(?<=.)\/+$/, ""))],
     ...DEDUPLICATIONS,
@@ -64,7 +64,7 @@ export function normalize(
   };
 }
 
-/** The service takes over the mark of a field that is about to be dropped. */
+/** Sets `hasUnset` on the service if an unset variable has emptied a field, because `normalize` drops that field. */
 function withUnsetMark(service: LocatedMap): LocatedMap {
   const hasUnset = [...service.entries.values()].some(
     ({ value }) => value.at.hasUnset && textOf(value) === "",

@@ -140,7 +140,7 @@ class ProjectLocks {
     const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
     const cutover = CUTOVERS.get(tx, name);
     const isBusy = cutover !== undefined && keepsLock(cutover, this.#clock.wallMs());
-    // The adoption's command counts as ended, so the leader takes it back first.
+    // Releasing the lock makes the leader undo the adoption. The caller gets the lock only after that.
     if (request.take && stored?.lock && cutover?.phase === "watching")
       PROJECTS.put(tx, name, { ...stored, lock: { ...stored.lock, isReleased: true } });
     if (stored && (isBusy || (isTaken && !request.take)))

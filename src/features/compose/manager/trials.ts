@@ -62,6 +62,7 @@ export function releaseTrials(deps: LoopDeps): Reconciler {
           : [];
       const { trial } = PROJECTS.get(tx, name) ?? {};
       const round = isOpenTrial(trial) ? trial.round : undefined;
+      // The label asks a task's node to report its pages.
       for (const task of services.flatMap(({ id }) => tx.tasks.ofService(id)).filter(isWanted)) {
         const watchRound = watched.some((each) => each.task?.id === task.id) ? round : undefined;
         const text = readinessText({ ...readinessOf(task), watchRound });

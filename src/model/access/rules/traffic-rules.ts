@@ -90,7 +90,8 @@ export function checkRouteReserve(
 
 /**
  * Checks the service's DNS names on a network. On a shared network, it drops the automatic aliases,
- * because another stack may have a `db` too. On a host bridge they need a share, because a proxy may use them.
+ * because another stack may have a `db` too. On a host's bridge it keeps and checks them, because a proxy
+ * outside the cluster may use them.
  */
 export function confinedAttachment(
   scope: StackScope,

@@ -1,4 +1,4 @@
-// The leader drops a preview's protections. `up` does the same, so that it plans what will be stored.
+// The leader drops a preview's standby and history. `up` does the same, so that it plans what will be stored.
 
 import {
   ignoredInPreview,
@@ -12,13 +12,13 @@ import { serviceLabelsOf } from "../up/service-labels.ts";
 /** The labels of the preview's deployed services, by key. */
 type Deployed = ReadonlyMap<string, Labels>;
 
-/** Before the cover: keeps a setting that any service has, because it may pass to others. */
+/** For `decideCover`: keeps a setting that any deployed service has, because services that share data inherit it. */
 export function withUsedSettings(model: ProjectModel, deployed: Deployed): ProjectModel {
   const all = [...deployed.values()];
   return { ...withOnly(model, () => all), settings: previewLabels(model.settings, all) };
 }
 
-/** After the cover: leaves each service only the settings that it has. */
+/** For the result of `decideCover`: leaves each service only the settings that it is deployed with. */
 export function withOwnSettings(model: ProjectModel, deployed: Deployed): ProjectModel {
   return withOnly(model, (key) => [deployed.get(key) ?? {}]);
 }

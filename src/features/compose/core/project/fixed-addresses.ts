@@ -17,6 +17,7 @@ import type { Translation } from "./translation.ts";
 
 const KEYS = ["ipv4_address", "ipv6_address"] as const;
 
+/** By network, and then by a name such as `db.ipv4_address`. */
 export type Reservations = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export interface FixedAddress {
@@ -77,8 +78,8 @@ export function isInSubnet(address: string, subnet = ""): boolean {
 }
 
 /**
- * Returns the addresses that a new network must give to no other container, by network and by a name for each.
- * `document` must still have the services of disabled profiles.
+ * Returns the addresses that a new network must give to no other container. Unlike `fixedAddressesOf`,
+ * it reads the raw document, because only that has the services of disabled profiles.
  */
 export function reservationsOf(document: Located): Reservations {
   const byNetwork = new Map<string, Map<string, string>>();

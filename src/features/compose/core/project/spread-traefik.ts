@@ -6,7 +6,7 @@ import type { ProjectModel } from "./project-service.ts";
 export const SPREAD_TRAEFIK =
   "Traefik finds only the containers of its own node: run up with --force-recreate once to keep its services there";
 
-/** True if Traefik and its services already run without the volume that joins them. A new mount would restart them. */
+/** True if Traefik and its services already run without the empty volume that keeps them on one node. Adding it would restart them. */
 export function isTraefikSpread(model: ProjectModel, existing: readonly Service[]): boolean {
   const containers = existing.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec ?? []);
   const readers = containers.filter(({ Mounts = [] }) =>

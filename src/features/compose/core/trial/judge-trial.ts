@@ -37,7 +37,6 @@ const NOTICE_MS = 5000;
 
 export interface TrialFacts extends ProjectFacts {
   readonly trial: Trial;
-  /** Of the sites. */
   readonly pages: readonly WatchedPage[];
   /** True during a job or a cutover of the release. */
   readonly isWorking: boolean;
@@ -131,7 +130,10 @@ function isStarting({ view, trial, timers }: TrialFacts, service: Service): bool
   );
 }
 
-/** Returns undefined unless the page is worse than at the start. Its bad times add up until an excuse. */
+/**
+ * Returns undefined unless the page is worse than at the start. The times in which it is worse add up.
+ * A job, a cutover, an outage or the start of a needed service resets the sum.
+ */
 function judgePage(
   facts: TrialFacts,
   watched: WatchedPage,
@@ -144,14 +146,14 @@ function judgePage(
   const hasOutage = isInOutage(facts, service, needs);
   const lastedMs = timers.lastedMs(`worse ${name}`, isNowWorse);
   const calmMs = timers.lastedMs(`calm ${name}`, !hasOutage);
-  // A database runs long before it answers.
+  // True if the page has been worse since an outage: a restarted database runs long before it answers.
   const mayRecover = calmMs < Math.min(timers.lastedMs(`seen ${name}`, true), lastedMs + NOTICE_MS);
   const isExcused = facts.isWorking || hasOutage || needs.some((each) => starting.includes(each));
   const isBroken = lastedMs >= 0 && !!page && !mayBeStarting(page) && !mayRecover;
   const worseMs = isExcused ? -1 : timers.totalMs(`unexcused ${name}`, lastedMs >= 0);
   const brokenMs = isExcused ? -1 : timers.totalMs(`broken ${name}`, isBroken);
   if (lastedMs < 0) return undefined;
-  // Any site may need what a job has done. A file's own policy decides alone.
+  // Any site may need what a job has done. A service with its own `failure_action` is left to that.
   const suspects = [service, ...needs, ...services.filter(isJob)].filter(
     (each) =>
       trial.changed.includes(nameOf(each)) &&

@@ -1,4 +1,5 @@
-// What a trial watches: one task of each site, and at the start one of each backend that is about to change.
+// A trial watches one task of each site, which is a service with a route or a published TCP port.
+// At the start, it also watches one task of each backend that is about to change.
 
 import type { Service, Task, ReleaseDependency, Trial } from "../../../../model/generated/types.ts";
 import { isWorse, type Page, pageWorks } from "../../../../model/proxy/page.ts";
@@ -20,7 +21,7 @@ import {
 } from "../../../../manager/orchestrator/health/dependencies.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 
-/** Covers a page that gets no answer. After it, the trial goes on without the node's report. */
+/** Outlasts a request that gets no answer. The trial then continues without the node's report. */
 export const ASK_LIMIT_MS = 8000;
 /** A site that fails at the start is asked for this long, so that one error does not lower the bar. */
 const FIRST_PAGE_MS = 2500;
@@ -78,7 +79,7 @@ function pagesOf(view: ClusterView, service: Service): readonly WatchedPage[] {
   }));
 }
 
-/** A node watches a task that is not ready only while it asks for its answers. */
+/** True if the task's node still probes it, although it is not ready. */
 function isAsked(task: Task): boolean {
   return awaitsAnswers(task) || readinessOf(task).isLate === true;
 }
@@ -106,12 +107,13 @@ export function withFirstPages(
   const pages = { ...trial.pages };
   for (const { name, service, page = "" } of watched.filter((each) => pageWorks(each.page))) {
     if (pages[name] !== "ok") pages[name] = page;
-    // Another route may well have no page.
+    // Counts if the release replaces all routes of the site. A new route may well answer 404.
     if (isSite(service)) pages[renamedKey(service)] = "answer";
   }
   const working = watched.filter(({ name }) => pageWorks(pages[name])).map((each) => each.service);
   const broken = watched.map((each) => each.service).filter((each) => !working.includes(each));
-  // No old version would repair what an earlier release has left broken.
+  // An earlier release has left a site broken, and no rollback can repair it. All services then count as
+  // away from the start, so that no failure is excused as an outage.
   const isRepair =
     trial.returnable.length === 0 &&
     watched.some(

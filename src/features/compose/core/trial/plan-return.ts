@@ -1,4 +1,4 @@
-// What belongs together returns together: the failed service, and the changed services that it needs.
+// After a failed trial, the failed service is rolled back together with the changed services that it needs.
 
 import {
   type Service,
@@ -21,7 +21,7 @@ export interface ServiceReturn {
   readonly previous: ServiceSpec;
   /** A task of the release, which the update's status names. */
   readonly taskId: string;
-  /** Why it stays new. */
+  /** Why it must not be rolled back. */
   readonly obstacle: string | undefined;
 }
 
@@ -93,7 +93,7 @@ function returnOf(
   return { service, previous, obstacle, taskId: (task ?? newestOf(tasks))?.id ?? "none" };
 }
 
-/** The old code runs on the data's new place. */
+/** Returns `previous` with the new spec's mounts and placement, because the data has moved there. */
 function withStorageOf({ task: next }: ServiceSpec, previous: ServiceSpec): ServiceSpec {
   const { container: old } = previous.task;
   if (!old || !next.container) return previous;

@@ -14,7 +14,7 @@ export class TrialTimers {
     this.#earlierMs = isSame ? earlier.#valuesMs : undefined;
   }
 
-  /** Returns for how long `holds` has been true, or -1. Undefined keeps its last value. */
+  /** Returns for how long `holds` has been true, or -1. If `holds` is undefined, its last value counts. */
   lastedMs(key: string, holds: boolean | undefined): number {
     return (holds ?? this.#earlierMs?.has(key)) ? this.totalMs(key, true) : -1;
   }

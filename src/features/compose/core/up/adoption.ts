@@ -55,7 +55,7 @@ export function isRunning({ State: state }: ContainerDetails): boolean {
   return state.Running;
 }
 
-/** False for a container of `docker compose run`, and for a stand-in. Their settings are not the files'. */
+/** False for a container of `docker compose run`, and for a placeholder of `down --to-compose`. Their settings are not the files'. */
 export function isReplica({ Config: { Labels: labels } }: ContainerDetails): boolean {
   return (
     labels[COMPOSE_LABELS.oneOff] !== "True" && labels[COMPOSE_LABELS.configHash] !== STAND_IN_HASH
@@ -128,7 +128,7 @@ export function planAdoptedData(input: AdoptionInput): Result<AdoptedData, strin
   return lost === undefined ? ok({ carried, pooled: [...pooled] }) : err(lost);
 }
 
-/** The service would write into its container instead, as after a forgotten second file. */
+/** Returns an error for each writable mount that the files lack, as after a forgotten `-f`. Its writes would stay in the container. */
 function lostMounts(container: ContainerDetails, { services }: AdoptionInput): readonly string[] {
   const service = services.get(keyOf(container));
   if (!service) return [];
@@ -137,7 +137,7 @@ function lostMounts(container: ContainerDetails, { services }: AdoptionInput): r
   return container.Mounts.flatMap((mount) => {
     const { Type: type, Name: name = "", RW: isWritable, Destination: path } = mount;
     if (!isWritable || type === "tmpfs" || isAnonymousVolume(name)) return [];
-    // A path may travel with the deployment.
+    // `up` may have turned a bound path into a config or a secret, or into several chunks of one.
     const uses = type === "bind" ? [...stored, ...configs, ...secrets] : stored;
     const targets = [path, chunkTarget(path, 0)].map(withoutExtraSlashes);
     const isKept = uses.some(({ target = "" }) => targets.includes(withoutExtraSlashes(target)));

@@ -77,7 +77,7 @@ export function chooseCopy(
   return { action: needsConsent ? "refuse" : "leave", lines };
 }
 
-/** From another machine, a directory of the files becomes a volume. */
+/** Returns the kind that the files have written: `up` from another machine turns a directory into a volume. */
 function kindInFile(stack: string, { kind, name, mount }: DataSource): DataSource["kind"] {
   return mount.volumeOptions?.nocopy === true && isPathName(stack, name) ? "directory" : kind;
 }

@@ -7,7 +7,7 @@ import {
 } from "../../../../model/generated/types.ts";
 import { LOCK_TTL_MS, awaitsPromotion, hasSucceeded } from "../../../../model/projects/releases.ts";
 
-/** Dependents with `service_started` wait this long for a service's health, which may need them. */
+/** Dependents with `service_started` wait only this long for a service to be healthy, because its check may need them. */
 export const HEALTH_GRACE_MS = 10_000;
 /** Failures per replica after which a start is given up. An application may crash until its database is ready. */
 export const MAX_FAILURES = 3;

@@ -1,5 +1,5 @@
-// Before 0.4.0, a step did not inherit its service's entrypoint. One that ignores its arguments would
-// let a migration succeed without running.
+// Before 0.4.0, a `pre_start` step did not inherit its service's entrypoint. An entrypoint that ignores
+// its arguments would let a migration succeed without running.
 
 import { must } from "../../../../base/assert.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
@@ -10,7 +10,7 @@ import { jobName, ownerOf } from "./pre-start-jobs.ts";
 import { composeNameOf } from "../project/project-services.ts";
 import type { NamedModel } from "../project/project-service.ts";
 
-/** Takes the inherited entrypoint from each step whose command is deployed without it. */
+/** Removes the inherited entrypoint from each step whose command is deployed without it. */
 export function keepEarlierSteps(
   { name: stack, model: { services } }: NamedModel,
   existing: readonly Service[],

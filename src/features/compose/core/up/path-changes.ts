@@ -74,7 +74,7 @@ export function isSent(local: FileSet | undefined, sent: PathRecord | undefined)
   return sent?.pending === "" && local?.digest === sent.digest;
 }
 
-/** A converted path is data. So is a single file, unless it no longer looks like one that is written. */
+/** True for a volume that was converted from a host path. A single file counts only while it seems to be written. */
 export function isDataVolume(name: string, { kind }: HostPath): boolean {
   return holdsSingleFile(name) ? kind !== "file" : directoryNameOf(name) !== undefined;
 }

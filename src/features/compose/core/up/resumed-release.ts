@@ -37,7 +37,7 @@ export function resumedRelease(
   if (!good.isByDeployer && [...failed, next].some(({ isByDeployer }) => isByDeployer))
     return undefined;
   const sinceMs = timestampMs(last.at);
-  // The earlier ones were judged when `last` began. If they were harmless, the point has moved there.
+  // Earlier failed releases were judged when `last` began. If they were harmless, `good` got a new rollback point then.
   if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
   const changed = last.changed.map((key) => serviceNameOf(name, key));
   // A job also runs again without a change of its own.
@@ -61,7 +61,7 @@ export function resumedRelease(
   return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
 }
 
-/** Old tasks are removed from the store, so their absence proves nothing. */
+/** True if the service has started no new code since `sinceMs`. Old tasks leave the store, so their absence proves nothing. */
 function leftDataAlone(service: Service, tasks: readonly Task[], sinceMs: number): boolean {
   const { spec, meta, jobStatus } = service;
   if (timestampMs(meta.updatedAt) < sinceMs) return true;

@@ -78,7 +78,7 @@ export interface Replacements {
   readonly renewed: ReadonlySet<string>;
 }
 
-/** Only `written` has the templates of a job's volumes, and only `resolved` those of the images. */
+/** It needs both forms of the project: only `written` has a job's anonymous volumes, and only `resolved` those that images declare. */
 export function decideReplacements(
   written: NamedModel,
   resolved: NamedModel,

@@ -68,7 +68,8 @@ export function beginReturn(tx: WriteTx, { cutover, entropy, clock }: CutoverCal
   const steps = dataOf(tx, name, adoption).map(([volume, path], index, all) =>
     makeCutoverStep({
       convert: makeConvertRequest({ form: "plain", name: volume, nodeId: adoption.nodeId, path }),
-      // A failure starts them again, unless a volume has become a path.
+      // Once a step that names the services is done, a failure no longer restarts them.
+      // They could still run on a volume that has only left its pool.
       services: path !== "" || index === all.length - 1 ? names : [],
     }),
   );
@@ -122,13 +123,15 @@ function dataOf(
   const view = volumeView(tx);
   return Object.entries(data).filter(
     ([name, origin]) =>
-      // A converted volume has the data only with a home. Any other may have entered its pool without one.
+      // A volume that was converted from a path, its origin, has the data only if it has a home.
+      // Any other has the origin "", and may have entered its pool without a home.
       (currentHome(view, name) !== undefined ||
         (origin === "" && poolOn(view, nodeId, name) !== "")) &&
       usesOf(tx, name).every(({ service }) => isOf(project, service.spec.annotations)),
   );
 }
 
+/** True if the services are removed, and the data is on the node in the form that Compose has used. */
 function isBack(tx: ReadTx, { name: project }: Cutover, adoption: ComposeAdoption): boolean {
   const view = volumeView(tx);
   const isPlain = ([name, origin]: readonly [string, string]): boolean => {

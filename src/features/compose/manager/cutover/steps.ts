@@ -117,7 +117,7 @@ export function rewoundHomes({ store, cutover }: CutoverCall): readonly VolumeHo
     .filter(({ rewind }) => rewind?.id === cutover.id);
 }
 
-/** Repeats `work` during an outage. Without a step, it is an order to the node of an adoption. */
+/** Repeats `work` during an outage. `ownStep` is undefined for an order to an adoption's node. */
 export async function retried<T>(
   call: CutoverCall,
   ownStep: CutoverStep | undefined,
