@@ -1,7 +1,10 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { DataView } from "../../manager/board/data/copies.ts";
 import { backupsText, shownVolumes, volumeRow } from "../../manager/board/data/volume-rows.ts";
-import { isPreviewService } from "../../manager/board/problems/preview-problems.ts";
+import {
+  isHarmlessInPreview,
+  isPreviewService,
+} from "../../manager/board/problems/preview-problems.ts";
 import { findRisks } from "../../manager/board/risks/find-risks.ts";
 import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
@@ -163,10 +166,6 @@ function alertFacts(tx: ReadTx): AlertFacts {
 
 function classified(tx: ReadTx, found: readonly FoundRisk[]): Pick<RiskReport, "risks" | "advice"> {
   const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
-  // A preview is disposable, and ignores the settings that would protect it. Its open port still matters.
-  const relevant = found.filter(
-    ({ key, serviceId = "" }) =>
-      key.startsWith("port:") || !isPreviewService(tx.services.get(serviceId)),
-  );
+  const relevant = found.filter((each) => !isHarmlessInPreview(tx, each));
   return classifyRisks(relevant, accepted, ORIGIN.get(tx, "")?.protocolLevel ?? 0);
 }

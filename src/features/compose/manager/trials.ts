@@ -21,7 +21,8 @@ import {
   withFirstPages,
   type ProjectFacts,
 } from "../core/trial/pages.ts";
-import { excuseTrials, runningJobOf } from "../../../manager/leader/loops/outages.ts";
+import { excuseTrials } from "../../../manager/leader/loops/outages.ts";
+import { runningJobOf } from "../../../manager/orchestrator/health/release-needs.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { planReturn, type ServiceReturn } from "../core/trial/plan-return.ts";
 import { TASK_FAILURE } from "../../../model/status/stored-texts.ts";

@@ -1,4 +1,5 @@
-// Broken pull requests are routine, so a preview's problems are only notices.
+// A preview is the temporary stack of a pull request. Broken ones are routine, so their problems
+// are only notices.
 
 import { previewNameOf } from "../../../model/access/rules/patterns.ts";
 import type { Problem } from "../../../model/board/messages.ts";
@@ -6,6 +7,7 @@ import type { Service } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { stackNameOf } from "../outages/maintenance.ts";
+import type { FoundRisk } from "../risks/risk-view.ts";
 import type { Situation } from "../situation.ts";
 
 /** Kinds of problems whose key continues with the name of a project, or of a volume. */
@@ -18,7 +20,12 @@ export function isPreviewService(service: Service | undefined): boolean {
   return LABELS.preview.isSet(service?.spec.annotations.labels);
 }
 
-/** Returns the preview that owns the volume. An admin may have mounted it elsewhere. */
+/** A preview is disposable, and ignores the settings that would protect it. Its open port still matters. */
+export function isHarmlessInPreview(tx: State["tx"], { key, serviceId = "" }: FoundRisk): boolean {
+  return !key.startsWith("port:") && isPreviewService(tx.services.get(serviceId));
+}
+
+/** Returns the preview that owns the volume, unless another stack mounts one of that preview's volumes. */
 export function previewOfVolume({ tx, facts }: State, name: string): string | undefined {
   const stack = previewNameOf(name);
   if (facts.isPreview?.(tx, stack) !== true) return undefined;

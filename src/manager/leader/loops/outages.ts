@@ -1,22 +1,20 @@
 // Tells the failures of a task or release from those that an outage has caused.
 import { memoize } from "../../../base/object/memoize.ts";
-import { type Service, type Task, type Trial, TaskState } from "../../../model/generated/types.ts";
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import type { Service, Task } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { withTaskLabel } from "../../../model/labels/task-cause.ts";
 import { isUp } from "../../../model/node/condition.ts";
-import { isOfProject } from "../../../model/task/project-habits.ts";
 import { hasReadiness, isTrial } from "../../../model/task/readiness.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { dependenciesOf, presumedNeeds } from "../../orchestrator/health/dependencies.ts";
+import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
 import {
   excuseOf,
   hasJustReturned,
   isAway,
   mayBeExcused,
 } from "../../orchestrator/health/outages.ts";
-import { isJob } from "../../orchestrator/mode.ts";
-import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { releaseDependencies, runningJobOf } from "../../orchestrator/health/release-needs.ts";
+import { isWanted } from "../../orchestrator/task-order.ts";
 import { isUpdating, type UpdateView } from "../../orchestrator/update/update.ts";
 import {
   declaredDependencies,
@@ -25,8 +23,6 @@ import {
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import { storedAges } from "../stored-ages.ts";
-import { isScheduledJob } from "../../../model/task/service-mode.ts";
-import { isTerminal } from "../../../model/task/task-state.ts";
 
 /** Time for a node to report its tasks, after its return or an election. */
 const REPORT_MS = 10_000;
@@ -57,20 +53,6 @@ export function withExcuse(
   const job = isTrial(task) ? runningJobOf(tx, openTrialOf(tx, service)) : undefined;
   const excuse = job ? `${job} was running` : excuseOf(tx, task, dependencies);
   return withTaskLabel(task, LABELS.excused.key, excuse);
-}
-
-/** Returns a job of the release that has not ended. */
-export function runningJobOf(tx: ReadTx, trial: Trial | undefined): string | undefined {
-  return trial?.changed.find((name) => {
-    const service = tx.services.byName(name);
-    const tasks =
-      service && isJob(service) && !isScheduledJob(service.spec)
-        ? tx.tasks.ofService(service.id)
-        : [];
-    return tasks.some(
-      (task) => task.desiredState <= TaskState.COMPLETE && !isTerminal(stateOf(task)),
-    );
-  });
 }
 
 /** Remembers an outage briefly: a returning host's tasks seem to run until it has reported them. */
@@ -105,22 +87,9 @@ export function storedDependencies(tx: ReadTx, service: Service): readonly Servi
 
 /** A lookup scans all services, so the tasks of one pass share it. */
 function releaseLookup(tx: ReadTx): (service: Service) => readonly Service[] {
-  return memoize((service: Service) => releaseDependencies(tx, service));
-}
-
-/** The site has worked without a service that is stopped, or was away before the trial. Without a trial, a presumed one that is away may have been so before. */
-function releaseDependencies(tx: ReadTx, service: Service): readonly Service[] {
-  const stackOf = ({ spec }: Service): string | undefined => spec.annotations.labels[STACK_LABEL];
-  const project = tx.services
-    .all()
-    .filter((each) => stackOf(each) === stackOf(service))
-    .filter((each) => isOfProject(each.spec.annotations) && !isJob(each));
-  const trial = openTrialOf(tx, service);
-  const presumed = presumedNeeds(service, project).filter(
-    (each) => trial !== undefined || isUpdating(each) || !isAway(tx, each),
-  );
-  const { away = [], dependencies = declaredDependencies(tx, service) } = trial ?? {};
-  return [...dependenciesOf(tx, service, dependencies), ...presumed].filter(
-    ({ spec }) => spec.replicated?.replicas !== 0 && !away.includes(spec.annotations.name),
-  );
+  return memoize((service: Service) => {
+    const trial = openTrialOf(tx, service);
+    const declared = trial?.dependencies ?? declaredDependencies(tx, service);
+    return releaseDependencies(tx, service, declared, trial);
+  });
 }

@@ -24,7 +24,7 @@ const ROOT_FIRST: readonly OutageCause[] = [
   "new",
 ];
 
-type SitesView = ClusterView & {
+export type SitesView = ClusterView & {
   readonly services: { all(): readonly Service[]; byName(name: string): Service | undefined };
 };
 

@@ -3,12 +3,16 @@
 import { messageOf } from "../../../../base/errors.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
 import { reportsNotFound } from "../../../../model/status/stored-texts.ts";
+import { hasOtherImage, type PlatformImages } from "../../core/moved-tag.ts";
 import type { TagAnswer, TagQuery } from "../../manager/tag-checks.ts";
 import { parseManifest } from "../manifest.ts";
 import { digestFor, readManifest } from "./download.ts";
 import type { RegistryClient } from "./registry-client.ts";
 
-/** The digest of an index changes whenever the image of any platform is rebuilt. */
+/**
+ * Asks whether the tag has another image than the pinned one for any of `platforms`. The tag's own
+ * digest does not show that: an index changes whenever the image of any platform is rebuilt.
+ */
 export async function compareTag(
   registry: RegistryClient,
   { source, platforms, known }: TagQuery,
@@ -17,7 +21,7 @@ export async function compareTag(
   const digest = await registry.digestOf(tag);
   if (digest === pinned) return { digest, hasMoved: false };
   if (digest === known?.digest) return known;
-  const imagesIn = async (reference: string): Promise<readonly (string | undefined)[]> => {
+  const imagesIn = async (reference: string): Promise<PlatformImages> => {
     const manifest = await readManifest(registry, reference);
     const isImage = parseManifest(String(manifest)).config !== undefined;
     return platforms.map((each) => (isImage ? reference : digestFor(each, manifest)));
@@ -28,7 +32,5 @@ export async function compareTag(
     if (!reportsNotFound(messageOf(error))) throw error;
     return [];
   });
-  // If no platform matches, it is unknown which image the hosts run.
-  if (!former.some(Boolean)) return { digest, hasMoved: true };
-  return { digest, hasMoved: latest.some((each, at) => each !== undefined && each !== former[at]) };
+  return { digest, hasMoved: hasOtherImage(former, latest) };
 }
