@@ -15,10 +15,8 @@ export async function takeSnapshot(
     get(...[path, query = {}, ...rest]: Parameters<EngineClient["get"]>) {
       const answers = kinds.get(kindOf(path)) ?? new Map<string, Promise<unknown>>();
       const key = JSON.stringify([path, query]);
-      kinds.set(
-        kindOf(path),
-        answers.set(key, answers.get(key) ?? client.get(path, query, ...rest)),
-      );
+      if (!answers.has(key)) answers.set(key, client.get(path, query, ...rest));
+      kinds.set(kindOf(path), answers);
       return answers.get(key);
     },
     post: (...call: Parameters<EngineClient["post"]>) =>

@@ -1,6 +1,6 @@
 import { refuse, type CommandContext } from "../command.ts";
 import { EXIT, ExitError } from "../exit.ts";
-import { escapeForTerminal } from "../format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../format/terminal-text.ts";
 
 /** The whole error after the answer no. */
 export const DECLINED = "Nothing was changed";
@@ -31,6 +31,6 @@ export async function askOnTerminal(
   question: string,
 ): Promise<void> {
   if (!context.ask) return;
-  for (const line of lines) context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
+  writeLines(context.stderr, lines);
   await requireConsent(context, question);
 }

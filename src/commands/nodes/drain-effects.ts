@@ -2,7 +2,7 @@ import type { CommandContext } from "../../cli/command.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import type { PlannedMove } from "../../cli/plan/plan-types.ts";
 import { readPlan } from "../../cli/plan/show-plan.ts";
-import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+import { writeLines } from "../../cli/format/terminal-text.ts";
 
 export interface DrainEffects {
   /** The new home's name, by volume. */
@@ -29,5 +29,5 @@ export async function drainEffects(
 }
 
 export function printLines({ stdout }: CommandContext, lines: readonly string[]): void {
-  for (const line of lines) stdout.write(`${escapeForTerminal(stdout, line)}\n`);
+  writeLines(stdout, lines);
 }

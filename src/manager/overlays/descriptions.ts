@@ -45,11 +45,9 @@ export class Descriptions {
     const cached = ofNetwork?.get(id);
     if (cached) return cached;
     const entry = DESCRIBE[kind](tx, networkId, id);
-    if (entry)
-      this.#entries[kind].set(
-        networkId,
-        (ofNetwork ?? new Map<string, SharedEntries[K]>()).set(id, entry),
-      );
+    if (!entry) return undefined;
+    if (ofNetwork) ofNetwork.set(id, entry);
+    else this.#entries[kind].set(networkId, new Map<string, SharedEntries[K]>([[id, entry]]));
     return entry;
   }
 

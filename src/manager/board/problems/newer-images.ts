@@ -4,9 +4,10 @@ import { compareNames } from "../../../model/board/text.ts";
 import type { Service } from "../../../model/generated/types.ts";
 import { sourceOf } from "../../../model/images/kept.ts";
 import type { CheckedService, TagFindings } from "../../../model/images/tag-checks.ts";
-import { STACK_LABEL, ownerOfStep, serviceKeyOf } from "../../../model/labels/stack-labels.ts";
+import { ownerOfStep, serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 import { wantsPool } from "../../../model/task/history.ts";
 import { instantText } from "../../../model/time.ts";
+import { stackNameOf } from "../outages/maintenance.ts";
 import type { FoundRisk } from "../risks/risk-view.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
@@ -22,7 +23,7 @@ export function newerImageNotices({ tx, facts, nowMs }: Situation): readonly Pro
   const [first] = moved;
   if (!findings || !first) return [];
   const services = moved.map(({ service }) => service);
-  const isOneProject = services.every((each) => stackOf(each) === stackOf(first.service));
+  const isOneProject = services.every((each) => stackNameOf(each) === stackNameOf(first.service));
   return [
     {
       key: NEWER_IMAGES_KEY,
@@ -66,10 +67,10 @@ function movedText(moved: readonly CheckedService[]): string {
 
 function updateSteps(services: readonly Service[]): Required<Pick<Problem, "advice" | "command">> {
   const keys = services.map((each) =>
-    ownerOfStep(serviceKeyOf(stackOf(each), serviceName(each), each.spec.annotations.labels)),
+    ownerOfStep(serviceKeyOf(stackNameOf(each), serviceName(each), each.spec.annotations.labels)),
   );
   const canUndo = services.some(({ spec }) => wantsPool(spec.annotations.labels));
-  const [stack = ""] = services.map(stackOf);
+  const [stack = ""] = services.map(stackNameOf);
   const undo = canUndo ? `"skein rollback -p ${stack} --data" can undo the update. ` : "";
   return {
     advice: `${undo}To update, run this in the project's folder:`,
@@ -82,4 +83,3 @@ function sorted(all: readonly CheckedService[]): readonly CheckedService[] {
 }
 
 const tagOf = (service: Service): string => textBefore(sourceOf(service), "@");
-const stackOf = ({ spec }: Service): string => spec.annotations.labels[STACK_LABEL] ?? "";

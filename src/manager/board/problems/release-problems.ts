@@ -30,26 +30,25 @@ export function unfinishedProblems(situation: Situation): readonly Problem[] {
   const adopted = all.flatMap(({ name, adoption, phase }) =>
     adoption && phase !== "done" ? name : [],
   );
-  return [...new Set([...situation.tx.services.all().map(stackNameOf), ...adopted])].flatMap(
-    (project) => {
-      const cutover = cutovers.get(project);
-      if (cutover && cutover.phase !== "done")
-        return (cutover.adoption ? adoptionProblem : cutoverProblem)(cutover);
-      const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
-      if (!newest) return stopProblem(situation, project) ?? [];
-      return {
-        key: `rollback/${project}`,
-        isPlanned: newest.result === RESULTS.running,
-        tone: "waiting",
-        title: `The rollback of ${project} has not finished`,
-        detail: newest.isRewound
-          ? `Release ${newest.restored} has its data back, but not all its services have started. ${cutover?.error ?? ""}`.trim()
-          : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
-        advice: "If that command has ended, repeat it:",
-        command: undoCommand(project),
-      };
-    },
-  );
+  const projects = new Set([...situation.tx.services.all().map(stackNameOf), ...adopted]);
+  return [...projects].flatMap((project) => {
+    const cutover = cutovers.get(project);
+    if (cutover && cutover.phase !== "done")
+      return (cutover.adoption ? adoptionProblem : cutoverProblem)(cutover);
+    const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
+    if (!newest) return stopProblem(situation, project) ?? [];
+    return {
+      key: `rollback/${project}`,
+      isPlanned: newest.result === RESULTS.running,
+      tone: "waiting",
+      title: `The rollback of ${project} has not finished`,
+      detail: newest.isRewound
+        ? `Release ${newest.restored} has its data back, but not all its services have started. ${cutover?.error ?? ""}`.trim()
+        : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
+      advice: "If that command has ended, repeat it:",
+      command: undoCommand(project),
+    };
+  });
 }
 
 function cutoverProblem({ name, phase, steps, obstacle }: Cutover): Problem {

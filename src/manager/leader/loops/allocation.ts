@@ -244,8 +244,9 @@ function reconcileNode(
   for (const used of allocator.networksUsedOn(id)) idleSinceMs.delete(`${id}/${used}`);
   const result = allocateNode(node, allocator, tx, shouldKeep);
   if (result.node !== node) {
+    const kept = new Set(node.attachments);
     const attachments = result.node.attachments.map((each) =>
-      node.attachments.includes(each) ? each : { ...each, network: copyForNode(each.network) },
+      kept.has(each) ? each : { ...each, network: copyForNode(each.network) },
     );
     tx.update("node", { ...node, attachments });
   }
