@@ -102,7 +102,7 @@ export async function runDaemon(
   }
 }
 
-/** Resumes the membership and serves the API until `signal` aborts. Returns true after a hand-over. */
+/** Resumes the membership and serves the API until `signal` aborts. Returns the result of `handOver`, or false. */
 async function serveApi(
   context: Context & { readonly monitor: Monitor; readonly hostSwitch: LazyTakeover | undefined },
   daemon: Daemon,

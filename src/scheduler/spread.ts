@@ -107,7 +107,7 @@ class InnerBranch implements Branch {
   }
 }
 
-/** Such a node's tasks stay active until their replacements run, which must fill the same branch. */
+/** Such a node's tasks stay active until they are replaced. Counting them would push the replacements into other branches. */
 function isBeingEmptied({ node }: NodeInfo): boolean {
   return isDown(node) || isDrainedByUser(node);
 }

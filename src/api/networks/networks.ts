@@ -193,7 +193,7 @@ async function prune(local: LocalNetworks, request: ApiRequest): Promise<ApiResp
   const { control } = request;
   const filters = parseFilters(request.query.get("filters") ?? "");
   const networks = await clusterNetworks(control, local, request.signal);
-  // A bridge has no container while its proxy is stopped and its services restart.
+  // Spare the bridges that swarm networks stand for. One has no container while its services restart.
   const bridges = networks.flatMap(({ spec }) => hostBridgeOf(spec.annotations.labels)?.name ?? []);
   const removed = [...(await local.prune(request.url, filters, request.signal, bridges))];
   if (valuesOf(filters, "until").length === 0) {

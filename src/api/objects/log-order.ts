@@ -22,7 +22,8 @@ async function* timedLines(
   for await (const message of messages) {
     const { context, stream, data, attrs } = message;
     const source = context?.taskId ?? "";
-    // A notice has the time of the request, and would follow the newest line.
+    // A message of no stream is Skein's own notice. It has the time of the request, so sorting would
+    // put it last. The rest of a line must stay behind its start.
     const hasTime = stream !== LogStream.LOG_STREAM_UNKNOWN && unfinished.get(source) !== stream;
     if (data.at(-1) === NEWLINE) unfinished.delete(source);
     else unfinished.set(source, stream);

@@ -15,6 +15,7 @@ import { TEXT } from "../json/codec/schema.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { ignoreUnimplemented } from "../swarm/old-leader.ts";
 
+/** True if the caller is about to stop the program, so that its port is no conflict. */
 export type IsFreed = (host: string, listener: Listener) => boolean;
 
 export const FREED_QUERY = {

@@ -7,8 +7,9 @@ const BUNDLE = new URL("../../../bin/cli.js", import.meta.url);
 const CONTENT_TYPE = "text/javascript";
 
 /**
- * Runs as CommonJS and as a module, whichever a `package.json` above the file selects. A shell passes
- * the dashes that keep `--env-file` from Node.js, because `env -S` is missing in Alpine's images.
+ * Runs as CommonJS and as a module, whichever a `package.json` above the file selects.
+ * Without `--`, Node.js would read a command's `--env-file` as its own. A shell passes the dashes,
+ * because Alpine's `env` has no `-S`.
  */
 const START = '#!/bin/sh\n":" //; exec node -- "$0" "$@"\n"use strict";\nconst main = ';
 const END = `

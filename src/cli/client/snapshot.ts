@@ -1,9 +1,8 @@
 import type { EngineClient } from "./client.ts";
 
 /**
- * Returns a view of `client` that sends each GET once, and repeats its answer until the view writes that
- * kind of object. The readers in `reads` run on it in parallel. One that fails does so again for whoever
- * needs it. Never poll a snapshot.
+ * Returns a view of `client` that caches each GET, also a failed one, until the view writes that kind
+ * of object. `reads` starts requests in parallel to fill the cache. Never poll a snapshot.
  */
 export async function takeSnapshot(
   client: EngineClient,

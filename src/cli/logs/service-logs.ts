@@ -38,8 +38,9 @@ export const logs = defineCommand({
   summary: "Fetch the logs of a service or task",
   details:
     "Shows the logs of all tasks, including finished tasks whose logs are still on their " +
-    "nodes. Without --follow, the newest line comes last. After 'skein swarm update --keep-logs', it also shows those of dead hosts and of " +
-    "removed tasks and services. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
+    "nodes. Without --follow, the newest line comes last. After 'skein swarm update " +
+    "--keep-logs', it also shows those of dead hosts and of removed tasks and services. " +
+    "Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
     "and leader changes until you press Ctrl-C.",
   examples: [
     ["skein service logs web", "Logs of all tasks"],

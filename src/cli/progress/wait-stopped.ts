@@ -41,7 +41,7 @@ export async function waitUntilStopped(
     if (interrupt.aborted) check(waiting);
     const remaining = await tolerate(remainingTasks(client, waiting));
     if (!remaining) continue;
-    // The list only shortens the wait, so a failure must not leave the stack half removed.
+    // The list only shortens the wait, so its failure must not fail the command.
     const nodes = remaining.some(({ NodeID: nodeId }) => nodeId !== undefined)
       ? await client.get<readonly Node[]>("/nodes").catch(() => [])
       : [];

@@ -29,7 +29,7 @@ export function proxiedSetting({ TaskTemplate }: ServiceSpec): boolean | undefin
   return [true, false].find((value) => env.includes(`PROXIED=${value}`));
 }
 
-/** Returns the variables that the leader would give to a job with these names. */
+/** Lists the names without a route or a certificate, in the variables that the leader gives an entry job. */
 export async function readUnservedVariables(
   context: CommandContext,
   names: readonly string[],

@@ -102,7 +102,7 @@ export const enable = defineCommand({
         `${Name} also applies the list. If you no longer need it, run 'skein service rm ${Name}'.\n`,
       );
     await awaitCertificates(context, names);
-    // A first certificate starts another run, which proxies its name.
+    // A name's first certificate starts another run of the job, which may put the name behind a CDN.
     if (isJob) await awaitJob(context, name);
     // A floating IP serves every route.
     await requestSites(

@@ -42,7 +42,7 @@ export const add = defineCommand({
     if (isNew) await changeNames(context, job, (names) => [...new Set([...names, name])]);
     await awaitJob(context, job.Spec.Name ?? "");
     await awaitCertificates(context, [name]);
-    // A first certificate starts another run, which proxies its name.
+    // A name's first certificate starts another run of the job, which may put the name behind a CDN.
     await awaitJob(context, job.Spec.Name ?? "");
     await requestSites(context, [name]);
   },

@@ -99,7 +99,7 @@ async function visit({ clock, interrupt }: CommandContext, site: Site): Promise<
   );
 }
 
-/** Follows redirects within the name. It passes a CDN, which may change the scheme. */
+/** Follows redirects within the host name, also to another scheme: a CDN may be in between. */
 async function follow(
   { url, ca }: Site,
   earlier: readonly string[],

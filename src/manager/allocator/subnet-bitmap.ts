@@ -31,7 +31,7 @@ export class SubnetBitmap {
   readonly #parsed: IpSubnet;
   /** Taken addresses outside the bitmap, which users have chosen. */
   readonly #sparse = new Set<string>();
-  /** These stay marked, so that only a service that names one gets it. The value is true while it does. */
+  /** Reserved addresses, and whether each is in use. They stay marked, so that none is allocated automatically. */
   readonly #reserved = new Map<string | undefined, boolean>();
   /** Offsets available for automatic allocation: `[from, to)`. */
   readonly #from: number;

@@ -96,7 +96,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   };
 }
 
-/** That of a preview is not posted. */
+/** A preview's failover is shown, but not posted to the webhook. */
 function failoverNotice(situation: Situation, finding: Finding): Problem {
   const notice = withoutCause(finding);
   return concernsPreview(situation, notice) ? { ...notice, isNews: false } : notice;

@@ -66,7 +66,7 @@ export function withLastResort(
   return { ...endpoint, serving: false, starting: false, givenUp };
 }
 
-/** True if a task with visitors has passed its health check, and lacks only answers. It may show an upgrade page. */
+/** True if a task with a route or port is healthy, but fails its readiness probes. It may show an upgrade page. */
 function isUnready(task: Task): boolean {
   if (!isStartingMember(task) || !awaitsAnswers(task)) return false;
   return namesMissingAnswer(task.status) && readinessOf(task).probes.some(({ port }) => port > 0);

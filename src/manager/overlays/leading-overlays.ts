@@ -68,7 +68,7 @@ export class LeadingOverlays {
   readonly #checks: Checks;
   readonly #listeners: ListenerQueries;
   readonly #sendLimit: TurnLimit;
-  /** By network. A node that has left one still needs its changes, until its removal is sent. */
+  /** The watchers of each network. A node that has left one stays until its removal has been sent. */
   readonly #receivers = new MultiMap<Watcher>();
   readonly #unsubscribe: () => void;
   /** Incremented by every commit that affects an overlay. */
@@ -269,8 +269,8 @@ export class LeadingOverlays {
   }
 
   /**
-   * Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. A dead
-   * host's stream stays open for up to 30 s.
+   * Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. Down
+   * nodes are skipped, because a dead host's stream stays open for up to 30 s.
    */
   #awaitedNodeIds(networkId: string, awaitsEngines: boolean): readonly string[] {
     return this.#store.view((tx) =>

@@ -72,7 +72,7 @@ export async function runWebhook(
       if (shared && !wasLeading) notices.inherit(shared.problems, nowMs, clock.wallMs(), repeats);
       wasLeading = shared !== undefined;
       const past = chat && shared ? pastOutages(chat.incidents(), clock.wallMs()) : [];
-      // A program may raise an alarm for each post.
+      // Only a chat gets the notice of newer images: another receiver may raise an alarm for each post.
       const alerts = problems.filter(({ key }) => key !== NEWER_IMAGES_KEY);
       notices.observe(chat ? [...chatTopics(reading), ...past] : alerts, covers, nowMs);
       const next = notices.take(nowMs);

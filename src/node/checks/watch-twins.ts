@@ -1,3 +1,5 @@
+// A twin is a container outside Skein that runs a service a second time on the same files.
+
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { SymptomSink } from "../../model/node/symptoms.ts";
 import {

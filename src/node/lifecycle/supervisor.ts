@@ -152,7 +152,7 @@ export class Supervisor {
     await this.#progress.within(() => this.running?.member.hasSession !== false, signal, timeout);
   }
 
-  /** Shuts down without leaving the swarm. Containers keep running. */
+  /** Shuts down without leaving the swarm. Containers keep running. `isLasting`: no restart follows. */
   async stop(isLasting = false): Promise<void> {
     this.#retryTimer.cancel();
     this.#stopping.abort(new OperationalError("cancelled", "The daemon is stopping"));

@@ -15,12 +15,13 @@ const ANNOUNCE_MS = 1_000;
 /** Outlasts an election. Without the announcement, a standby would take over and lose writes. */
 const HOME_RETRIES_MS = 5_000;
 const RETRY_MS = 200;
-/** Time for the last rounds of a hand-over, beyond the tasks' grace periods. */
+/** Time to copy the last writes in a hand-over, beyond the tasks' grace periods. */
 const HAND_OVER_MS = 60_000;
 
 /**
- * Moves the services with `standby: auto` to their standbys. Call it if no daemon follows this one.
- * Returns true if all have left. Without a daemon, the containers that stay cannot find them.
+ * Moves the services with `standby: auto` to their standbys. Call it if the daemon stops without a
+ * restart. Returns true if there were some, and all have left. The stop then counts as lasting:
+ * without a daemon, the containers that stay could not find the moved services.
  */
 export async function handOver(
   member: Member,
@@ -58,7 +59,10 @@ export async function prepareStop(
   await announceStop(() => member.dialManager(), context, member.assignedTasks(), isLasting);
 }
 
-/** Notifies the managers of a planned stop, so that they wait for this node, which has `tasks`, unless it is lasting. */
+/**
+ * Notifies the managers of a planned stop of this node, which has `tasks`. They wait for its return,
+ * unless `isLasting` is set.
+ */
 export async function announceStop(
   dialManager: () => Channel,
   { clock, log }: Pick<Context, "clock" | "log">,

@@ -29,7 +29,7 @@ import { storable } from "./kept-calls.ts";
 
 /** No event reports that a day has passed. */
 const POLL_MS = 10_000;
-/** A slow registry delays the other checks no longer. */
+/** Limits how long a slow registry delays the other checks. */
 const TIMEOUT_MS = 30_000;
 
 export interface TagQuery {
@@ -88,7 +88,7 @@ async function checkAll(
   const nowMs = (): number => Math.floor(clock.wallMs());
   const putTimes = (tx: WriteTx, change: object): void =>
     TAG_CHECK_TIMES.put(tx, "", { ...tagCheckTimes(tx), ...change });
-  // The time comes first, so that no election repeats the requests.
+  // Store the time first, so that a new leader does not repeat the requests.
   await store.update((tx) => putTimes(tx, { checkedMs: nowMs() }));
   for (const key of store.view((tx) => TAG_CHECKS.keys(tx)))
     if (!uses.has(key)) await store.update((tx) => TAG_CHECKS.remove(tx, key));

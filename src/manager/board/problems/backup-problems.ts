@@ -16,7 +16,7 @@ export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
   const view = facts.volumes(tx);
   const isPreview = (name: string): boolean => previewOfVolume({ tx, facts }, name) !== undefined;
   return [...byCause].map(([cause, all]) => {
-    // The first name decides whether this is only a notice.
+    // The key has the first name, and a preview's volume there would make the problem a mere notice.
     const names = all.toSorted((a, b) => Number(isPreview(a)) - Number(isPreview(b)));
     // The webhook gets the detail, but not the output.
     const [own, output] = splitCommandOutput(cause);

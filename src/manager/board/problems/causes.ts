@@ -31,7 +31,7 @@ export function joinByCause(
   });
 }
 
-/** The last consequences are only counted. So lost writes come first, and previews last. */
+/** Only the first consequences are shown in full, so lost writes come first, and previews last. */
 function rankOf(situation: Situation, finding: Finding): number {
   return concernsPreview(situation, finding) ? 2 : Number(!isFailoverKey(finding.key));
 }

@@ -13,7 +13,7 @@ import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 
 export const NEWER_IMAGES_KEY = "newer-images";
-/** Outlasts an election, or a short outage of the chat. */
+/** How long the notice may be posted to a chat. Outlasts an election, or a short outage of the chat. */
 const NEWS_MS = 3_600_000;
 
 /** One notice for all images, so that a chat gets one message. */

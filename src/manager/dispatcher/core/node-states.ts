@@ -179,7 +179,7 @@ export class NodeStates {
     if (nowMs < this.#queueDrainedAtMs && !this.#facts.isLost(node.id))
       return { ...state, deadlineMs: nowMs + QUEUE_IDLE_MS };
     // The forwarding manager may have caused the silence, even if Raft has not given it up yet.
-    // A node's own manager shares its fate.
+    // That does not apply to the node's own manager, which fails together with it.
     const { forwarder } = state;
     if (
       forwarder &&

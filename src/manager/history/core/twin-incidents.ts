@@ -1,10 +1,12 @@
+// A twin is a container outside Skein that runs a service a second time on the same files.
+
 import type { Incident } from "../../../model/generated/types.ts";
 import { causeText } from "../../../model/node/finding-text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { twinsOn } from "../../orchestrator/explain/explain-hosts.ts";
 import type { Review } from "./review.ts";
 
-/** A twin can last for days. With the node as its subject, its incident would absorb the host's outages. */
+/** A twin can last for days. If its incident had the node's ID as subject, the host's outages would join it. */
 const SUBJECT_SUFFIX = "/twins";
 
 export function hasTwins({ subjectId, isClosed }: Incident): boolean {

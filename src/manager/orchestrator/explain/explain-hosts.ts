@@ -34,7 +34,10 @@ interface ReportedTwin {
   readonly finding: Finding;
 }
 
-/** A node can report twins only of its own tasks. The stored symptoms of a down or recovering node are old. */
+/**
+ * Returns the containers outside Skein that run one of the node's tasks a second time. Ignores the
+ * symptoms of a down or recovering node, which are outdated.
+ */
 export function twinsOn(view: ClusterView, nodeId: string): readonly ReportedTwin[] {
   const node = view.nodes.get(nodeId);
   const stored = findingOf(node);

@@ -12,7 +12,7 @@ import { createdAtMs, isServing, isWanted, newestOf, reachedAtMs, stateOf } from
 /** A program notices an outage up to this long before the leader does, and its end this long after. */
 export const OUTAGE_MARGIN_MS = 30_000;
 
-// Each of the next four conditions includes the one before it.
+// From weakest to strongest: `isSound`, `answers`, `keepsAnswering`, `works`.
 
 /** True if the task runs, and its node's last report has no complaint about it. */
 export function isSound(task: Task): boolean {
@@ -24,7 +24,10 @@ export function answers(view: ClusterView, task: Task): boolean {
   return isSound(task) && serves(view.nodes.get(task.nodeId));
 }
 
-/** False on an evacuated node, unless only its engine hangs. It may be unable to report that a lease has run out. */
+/**
+ * False on an evacuated node, unless only its engine hangs. Even then, a task with a lease does not
+ * count: the node may be unable to report that the lease has run out.
+ */
 function keepsAnswering(view: ClusterView, task: Task): boolean {
   const node = view.nodes.get(task.nodeId);
   return (

@@ -48,7 +48,10 @@ export function breaksSite(service: Service, task: Task): boolean {
   return !wasInterrupted(task.status) && !isExcused(task);
 }
 
-/** Returns why the service must not return to `previous` by itself. `hasBrokenPage` shows that `failed` is not merely slow. */
+/**
+ * Returns why the service must not be rolled back to `previous` automatically. `hasBrokenPage` means
+ * that `failed` serves a page that is worse than before, so it is not merely slow to start.
+ */
 export function returnObstacle(
   view: SlotsView,
   previous: ServiceSpec,
@@ -91,7 +94,7 @@ export function wroteNothing(task: Task): boolean {
   return completedOrFailed(task) && probeReportOf(task.status).wroteNothing === true;
 }
 
-/** Keeps each protection of `current`, unless `restored` has a stronger one. Only `service rollback` does not. */
+/** Keeps a rollback from weakening the access rules of routes, or the copies and history of data. */
 export function withProtectionsOf(current: ServiceSpec, restored: ServiceSpec): ServiceSpec {
   const [now, then] = [current.annotations.labels, restored.annotations.labels];
   const sizeOf = (each: Labels): number => LABELS.historySize.read(each) ?? 0;

@@ -105,7 +105,7 @@ export function nextReadiness(
     (currentUpdateConfig(service)?.failureAction === UpdateConfig_FailureAction.CONTINUE ||
       (!isUpdating(service) &&
         !view.tasks.ofService(service.id).some((each) => isWanted(each) && isOutdated(each))));
-  // Once the task has passed, its own page is the bar for the next one.
+  // Once the task has passed, its page is no longer compared with that of its predecessor.
   const hasPassed = isServing(task) && !before.isLate && !isUpdating(service);
   const needsOf = (probe: TaskProbe): Bar => (hasPassed ? { needs: probe.needs } : probe);
   const own = withNeeds(probesOf(service.spec, view.services.all()), task, needsOf);
@@ -136,7 +136,7 @@ export function readinessOnTrial(
   const isNew =
     hasSpecVersion(task, service.specVersion) && trial.versions[name] === specVersionOf(service);
   if (!isNew || !trial.returnable.includes(name)) return readiness;
-  // A backend takes over once it listens, if its old container did.
+  // A service without routes or ports must listen before it takes over, if its old container did.
   const awaitsPort =
     readiness.probes.length === 0 &&
     stateOf(task) === TaskState.NEW &&
@@ -178,6 +178,7 @@ function canAnswer(task: Task, { service, findNode }: SlotsView): boolean {
   return readinessOf(task).probes.length > 0 && isUp(node) && hasFeature(node, FEATURES.probes);
 }
 
+/** The answer and the page that a new task must match. */
 type Bar = Pick<TaskProbe, "needs" | "before">;
 
 function barOf(task: Task, probe: TaskProbe): Bar {
@@ -202,7 +203,7 @@ function withNeeds(
     return {
       ...probe,
       needs: lesserAnswer(needs, bestAnswerTo(probe)),
-      // Another route may well have no page.
+      // Pages are compared only within one route: a new route may have none.
       before: counterpart.name === probe.name ? before : undefined,
     };
   });

@@ -32,6 +32,7 @@ export const CUTOVERS = new ResourceKind("skein.v1.Cutover", CutoverCodec);
 /** By stack. Removed only with a preview: an admin's deployment removes the services' labels, but may keep their images. */
 export const STACK_DEPLOYERS = new ResourceKind("skein.v1.StackDeployer", StackDeployerCodec);
 
+/** For a restore: an adoption that the backup shows as unfinished could start Compose's old containers. */
 export function withoutAdoptions(store: StoreSnapshot): StoreSnapshot {
   return { ...store, resources: CUTOVERS.mapIn(store.resources, withoutAdoption) };
 }

@@ -31,7 +31,7 @@ export function generationOf(view: VolumeView, service: Service): string {
   return homes.some((home) => hasFormerWriter(view, home)) ? `${text}x` : text;
 }
 
-/** A failover by command does not wait for the leases, so a write may still go to the former home. */
+/** True while a task on the former home has a lease, and so may write. A manual failover does not wait for that. */
 export function hasFormerWriter(view: VolumeView, { name, nodeId, failover }: VolumeHome): boolean {
   if (!failover || failover.nodeId === nodeId) return false;
   return view.tasks

@@ -1,4 +1,5 @@
-// `down -v` keeps a pool's data as a leftover, so that a slip can be taken back. No other leftover ends by itself.
+// `down -v` keeps a pool's data for a day under another name, so that a mistake can be undone.
+// This is the only old data that Skein deletes automatically.
 
 import type { RemovedData } from "../../../model/generated/types.ts";
 import { fullDiskOf } from "../../../model/disks/space.ts";
@@ -10,7 +11,7 @@ import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 
 export const REMOVED_DATA_MS = 24 * 3_600_000;
 
-/** Only a pool renames a volume at once. */
+/** Keeping renames the volume, which only a pool does without a copy. */
 export function canKeep(view: VolumeView, nodeId: string, name: string): boolean {
   return currentHome(view, name)?.nodeId === nodeId && poolOn(view, nodeId, name) !== "";
 }
@@ -25,8 +26,9 @@ export function hasExpired({ removedMs }: RemovedData, wallMs: number): boolean 
 }
 
 /**
- * Returns the data to delete now. Of each volume, the first and the latest stay: the first is what a slip has removed,
- * even if a script has since repeated `up` and `down -v`. A node without room gives up one at a time, the latest first.
+ * Returns the data to delete now. Of each volume, the first and the latest removal stay: the first
+ * has the real data, even if a script has since repeated `up` and `down -v`. A node without room
+ * deletes one at a time, the latest first.
  */
 export function dueData(
   view: VolumeView,

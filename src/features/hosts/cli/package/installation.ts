@@ -94,7 +94,7 @@ function readFiles(...paths: readonly string[]): Files {
   return new Map(paths.flatMap(list).map((path) => [path, readFileSync(join(ROOT, path))]));
 }
 
-/** The dashes keep a command's `--env-file` from Node.js. */
+/** Without `--`, Node.js would read a command's `--env-file` as its own. */
 function launcher(program: string): string {
   return `#!/bin/sh
 script=$(readlink -f -- "$0")
