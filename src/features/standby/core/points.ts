@@ -23,6 +23,11 @@ export function missingNames({ id, names }: Point, points: readonly Point[]): re
   return names.filter((name) => !present.includes(name));
 }
 
+/** A home copies only points from before it became the home, so one that it lacks would end with the standby. */
+export function mayKeepOnStandby(point: Point | undefined, atHome: readonly Point[] = []): boolean {
+  return atHome.some(({ id }) => id === point?.id);
+}
+
 export function sortedPoints(points: readonly Point[]): readonly Point[] {
   return points.toSorted((left, right) => left.takenMs - right.takenMs);
 }

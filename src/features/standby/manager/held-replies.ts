@@ -163,7 +163,7 @@ export class HeldReplies {
     );
     // A transaction that writes nothing also succeeds on a leader that has been replaced.
     await this.#checkLeader(signal);
-    coverage.settle([], newest);
+    coverage.settle([], newest); // For the replies that depend on no volume.
     for (const { name, ticket } of done) coverage.settle([name], ticket);
     this.#wake.set();
     const volume = done.flatMap(({ name, wasProtected }) => (wasProtected ? name : [])).join(", ");
@@ -193,7 +193,7 @@ export class HeldReplies {
     );
   }
 
-  /** Notes the volumes that need a round. Returns those that need a release instead, with their waits. */
+  /** Notes the volumes that need a round. Returns those whose replies may leave without one, with their waits. */
   #sortVolumes(): ReadonlyMap<string, number> {
     const { store, clock } = this.#term;
     const nowMs = clock.monotonicMs();
@@ -206,9 +206,7 @@ export class HeldReplies {
         this.coverage.verdictOf(volumeView(tx), name, nowMs - sinceMs),
       );
       // A home that returns gets the whole time for its round.
-      if (verdict === "held") awaited.set(name, nowMs);
-      // The wait also counts while the home is asked.
-      else awaited.set(name, sinceMs);
+      awaited.set(name, verdict === "held" ? nowMs : sinceMs);
       if (verdict === "unprotected" || verdict === "passing") waitsMs.set(name, nowMs - sinceMs);
     }
     this.#awaitedSinceMs = awaited;

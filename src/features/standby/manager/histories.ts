@@ -17,7 +17,7 @@ import { FEATURES } from "../../../model/node/features.ts";
 import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { policyOf, pooledNames } from "../core/history-policy.ts";
-import { pointId } from "../core/points.ts";
+import { mayKeepOnStandby, pointId } from "../core/points.ts";
 import { SteadyTime } from "../core/steady-time.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import {
@@ -27,7 +27,6 @@ import {
   isSettled,
   keyOf,
   keysOf,
-  mayKeepOnStandby,
   orderPoints,
   unchanged,
   type PointHolder,

@@ -18,7 +18,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { takesRounds } from "../core/next-step.ts";
-import { MAX_POINTS, isPointId, pointId, sortedPoints } from "../core/points.ts";
+import { MAX_POINTS, isPointId, mayKeepOnStandby, pointId, sortedPoints } from "../core/points.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { ignoreOperational, noFacts, poolOrder } from "./standby-call.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
@@ -112,11 +112,6 @@ export async function keepCommonPoint(call: CommandCall, name: string): Promise<
   const facts = await orderPoints(call, home, order, BRIEF_MS).catch(ignoreOperational);
   if (mayKeepOnStandby(order.point, facts?.points))
     await orderPoints(call, standby, order, BRIEF_MS).catch(ignoreOperational);
-}
-
-/** The home goes first: it accepts no point of its own time from another node, so that point would end with the standby. */
-export function mayKeepOnStandby(point: Point | undefined, atHome: readonly Point[] = []): boolean {
-  return atHome.some(({ id }) => id === point?.id);
 }
 
 /** True if the standby's snapshot is recent enough to serve as a point. */

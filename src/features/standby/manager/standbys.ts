@@ -125,13 +125,10 @@ export class Standbys {
 
   #callIn(turn: Turn, names: readonly string[], outer: CommandCall): TurnCall {
     const { signal, besideRounds, lend, reclaim } = turn;
-    const call: TurnCall = {
-      ...this.#term,
-      ...outer,
-      ...{ signal, besideRounds, lend, reclaim },
-      relay: outer.relay.checkedBy(longOrderCheck(outer.store, turn, names)),
-      borrow: (others, work) => this.command(call, others, work, { yields: true }),
-    };
+    const relay = outer.relay.checkedBy(longOrderCheck(outer.store, turn, names));
+    const borrow: TurnCall["borrow"] = (others, work) =>
+      this.command(call, others, work, { yields: true });
+    const call = { ...this.#term, ...outer, signal, besideRounds, lend, reclaim, relay, borrow };
     return call;
   }
 

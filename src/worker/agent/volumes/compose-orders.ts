@@ -58,9 +58,8 @@ async function remove(
   { compose, signal }: AdoptionCall,
   containers: readonly AdoptedContainer[],
 ): Promise<readonly string[]> {
-  return (await all(containers.map((each) => compose.adopted.remove(each, signal)))).filter(
-    Boolean,
-  );
+  const archives = await all(containers.map((each) => compose.adopted.remove(each, signal)));
+  return archives.filter((path) => path !== "");
 }
 
 /** One container that cannot start must not leave the others stopped. */

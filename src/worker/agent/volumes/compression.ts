@@ -161,11 +161,10 @@ class Backlog<T> {
       entry.isTried = true;
       if (this.#skips > 0) this.#skips--;
       else if (await this.#shrink(entry)) this.#nextSkips = 1;
-      else
-        [this.#skips, this.#nextSkips] = [
-          this.#nextSkips,
-          Math.min(MAX_SKIPS, 2 * this.#nextSkips),
-        ];
+      else {
+        this.#skips = this.#nextSkips;
+        this.#nextSkips = Math.min(MAX_SKIPS, 2 * this.#nextSkips);
+      }
     }
     this.#isCompressing = false;
   }

@@ -96,7 +96,7 @@ export async function copyTree(
       : startPacking(from, paths, signal, { reader }));
     // Listed entries are copied during a pause, which the syncs would lengthen. A failure ends both programs.
     if (isBackground)
-      pipeline(paced(writer.output, to, signal), reader.input).catch(() => undefined);
+      pipeline(syncedTo(writer.output, to, signal), reader.input).catch(() => undefined);
     const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);
     signal.throwIfAborted();
     // The failure of either side also ends the other.
@@ -164,7 +164,7 @@ export async function unpack(
 ): Promise<void> {
   const tar = await startUnpacking(directory, signal, options);
   try {
-    const fed = feed(tar, directory, paced(archive, directory, signal));
+    const fed = feed(tar, directory, syncedTo(archive, directory, signal));
     const [length, printed] = await Promise.all([fed, tar.printed()]);
     const end = await tar.ended;
     signal.throwIfAborted();
@@ -182,7 +182,7 @@ export async function unpack(
   }
 }
 
-function paced(
+function syncedTo(
   archive: AsyncIterable<Uint8Array>,
   directory: string,
   signal: AbortSignal,

@@ -252,15 +252,12 @@ export class OverlayNames {
   #resolve({ isTaskList, services, endpoints }: Match, state: EndpointState): NameResolution {
     const named = isTaskList ? endpoints : endpoints.map(withReplicaAddress);
     const containers = targetsOf(withoutExcluded(named, this.#excluded), state);
+    // A service's only task also serves while it starts. An alias prefers a service with a ready task.
+    const counts = ({ starting }: OverlayEndpoint): boolean =>
+      isTaskList || state === "starting" || !starting;
     const all = services.map((service) => ({
       service,
-      // Of the services that share an alias, one whose last resort is still starting comes last.
-      tasks: targetsOf(
-        this.#membersOf(service).filter(
-          (each) => isTaskList || state === "starting" || !each.starting,
-        ),
-        state,
-      ),
+      tasks: targetsOf(this.#membersOf(service).filter(counts), state),
     }));
     const active = all.filter(({ tasks }) => tasks.length > 0);
     const chosen = active.length + containers.length > 0 ? active : all;
