@@ -62,7 +62,7 @@ export class TurnLimit {
   readonly #backlogShare: number;
   /** Weight of the callers that have continued since the last yield. */
   #count = 0;
-  /** Each with its weight. */
+  /** The weight of each waiting caller, by the function that releases it. */
   readonly #waiting = new Map<() => void, number>();
   #isScheduled = false;
 

@@ -22,7 +22,7 @@ export interface EngineCompose {
 export interface AdoptedContainers {
   /** Runs the work of one order after that of earlier ones, whose last request may still be in flight. */
   inTurn<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T>;
-  /** It also stays stopped when the engine starts. */
+  /** Also clears the restart policy, so that a restart of the engine does not start the container. */
   stop(container: AdoptedContainer, signal: AbortSignal): Promise<void>;
   /** Keeps its files outside volumes. Returns the path of their archive, or "" without any. */
   remove(container: AdoptedContainer, signal: AbortSignal): Promise<string>;
@@ -37,7 +37,7 @@ export interface AdoptedContainers {
   ): Promise<void>;
   /** Waits for the first result of its health check, within a limit. */
   untilChecked(container: AdoptedContainer, signal: AbortSignal): Promise<void>;
-  /** Both take the engine's JSON. */
+  /** Here and below, `details` is the engine's JSON for the network. */
   removeNetwork(details: string, signal: AbortSignal): Promise<void>;
   restoreNetwork(details: string, signal: AbortSignal): Promise<void>;
 }

@@ -243,7 +243,7 @@ export function takesRounds(node: Node | undefined): boolean {
   return isUp(node) || ["faulty", "diskFailed"].includes(conditionOf(node));
 }
 
-/** Ignores stored locks. */
+/** True if the home can send a round, even if a command has stored a lock on a volume. */
 export function canSendRound(view: VolumeView, group: StandbyGroup): boolean {
   const { homeId, poolId, refusal } = group;
   const isSound = homesOf(view, group).every((home) => !dataProblem(view, home));

@@ -17,7 +17,7 @@ export function isPointId(text: string): boolean {
   return /^\d{1,15}(?:-r\d{1,15})?$/.test(text);
 }
 
-/** Returns the point's volumes that a pool with these points lacks. A copy has only the volumes of its group at the time. */
+/** Returns the point's volumes that a pool with these points lacks. A copied point may have only some. */
 export function missingNames({ id, names }: Point, points: readonly Point[]): readonly string[] {
   const present = points.find((each) => each.id === id)?.names ?? [];
   return names.filter((name) => !present.includes(name));

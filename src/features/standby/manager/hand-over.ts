@@ -9,7 +9,7 @@ import { switchOver } from "./switch-over.ts";
 
 const ignore = (): void => undefined;
 
-/** Moves the node's volumes to their standbys. Those that cannot move stay, and wait for its daemon's return. */
+/** Moves a node's volumes to their standbys before its daemon stops. Those that cannot move stay. */
 export async function handOver(
   standbys: Standbys,
   call: CommandCall,

@@ -3,12 +3,12 @@ import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { homeNodeOf, ignoreOperational } from "./standby-call.ts";
 
-/** Proves that a home has outlived a reply's writes. Its stored state may be a whole heartbeat timeout old. */
+/** Proves that a home was up after a held reply's writes. Its stored state may be a heartbeat timeout old. */
 export class HomeAnswers {
   readonly #term: CommandCall;
   readonly #background: WaitGroup;
   readonly #onAnswer: () => void;
-  /** By node ID: the newest ticket that was drawn before an order that the node has answered. */
+  /** By node ID: the ticket, or sequence number, of the newest reply from before the node's last answer. */
   readonly #tickets = new Map<string, number>();
   readonly #asked = new Set<string>();
 

@@ -6,7 +6,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderCheck } from "../../volumes/manager/order-relay.ts";
 import type { Turn } from "./turns.ts";
 
-/** Asserts that a turn sends a long order only beside the rounds, or while it keeps the services stopped. */
+/** Asserts that no long order blocks the standby's rounds while the volumes' services run. */
 export function longOrderCheck(
   store: Pick<CommandCall["store"], "view">,
   turn: Pick<Turn, "holdsRounds">,

@@ -30,7 +30,7 @@ import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 import { standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
 import { type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 
-/** A held reply waits for one or two rounds. */
+/** A slower round is recorded, because each reply of a site with `confirm` waits for one or two. */
 const SLOW_ROUND_MS = 5_000;
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */

@@ -17,7 +17,7 @@ export interface Turn {
   readonly besideRounds: BesideRounds;
   /** Lets the rounds continue until `reclaim`, or to the end of the turn. A fill continues too. */
   readonly lend: () => void;
-  /** Waits for the round in progress. */
+  /** Ends `lend`: waits for the round in progress, and lets no other begin. */
   readonly reclaim: () => Promise<void>;
   readonly holdsRounds: () => boolean;
 }

@@ -1,5 +1,5 @@
-// The rounds carry a copy into a pool as it grows. A disk is often faster than the link to the standby, and one
-// round would then have nearly all of the copy, while the pool's other volumes fall behind.
+// While data is copied into a pool, each round sends the new part to the standby. A disk is often faster than
+// that link, so one round would get nearly all of the data, while the pool's other volumes fall behind.
 
 import type { PoolOrder, VolumeReply } from "../../../model/generated/types.ts";
 import { Condition } from "../../../system/async/condition.ts";

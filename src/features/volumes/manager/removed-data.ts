@@ -8,12 +8,12 @@ import { replacedName } from "../../../model/task/replaced-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "./command-call.ts";
 
-/** A preview's name must be free again after its removal. */
+/** Nothing is kept of a preview, so that its name is free again after its removal. */
 export function mayKeepData(tx: ReadTx, nodeId: string, name: string): boolean {
   return canKeep(volumeView(tx), nodeId, name) && !isPreviewVolume(factsOf(tx), name);
 }
 
-/** Removes the volume from the node, and returns the name of the leftover that has its data. */
+/** Makes the volume a leftover, and returns its new name. The node derives that from the order's ID. */
 export async function keepData(call: CommandCall, node: Node, name: string): Promise<string> {
   const id = newId(call.entropy);
   const removedMs = Math.floor(call.clock.wallMs());

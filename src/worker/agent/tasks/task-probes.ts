@@ -60,14 +60,14 @@ const QUIET_MS = 2000;
 const LAST_RETRY_MS = 256_000;
 /** An update is paused until such a task answers, however long its migration takes. */
 const LATE_RETRY_MS = 15_000;
-/** Between the requests of a trial. */
+/** Pause between the requests while the leader watches the pages of a new release. */
 const WATCH_MS = 1000;
 /** The report of a crash waits for the search for changed files. */
 const SEARCH_MS = 15_000;
 
 /** Asks one task's container what the leader wants to know. */
 export class TaskProbes {
-  /** Names the published ports without which the task began to run. */
+  /** One for each published port that was still closed when the task began to run. */
   warnings: readonly string[] = [];
   readonly #deps: Deps;
   readonly #runner: Runner;

@@ -31,7 +31,7 @@ export interface AgentPools extends PoolCopies {
   /** Records on the disk that a task is about to start on the pool. */
   markUsed(poolId: string, signal: AbortSignal): Promise<void>;
   carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;
-  /** Copies the call's staging volume into the pool of `name`. Returns undefined if that cannot take it. */
+  /** Copies the call's staging volume into the pool of `name`. Returns undefined without a usable pool. */
   stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined>;
   /** Returns a test that holds once each standby has been sent a snapshot from after this call. */
   watchSends(): () => boolean;

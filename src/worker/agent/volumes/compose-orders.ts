@@ -40,7 +40,7 @@ export async function* composeOrder(
       if (names.includes(name)) yield { facts: makeVolumeFacts({ name }) };
 }
 
-/** The containers stay for the way back, unless they would keep a volume out of its pool. */
+/** Keeps the containers for a rollback, except those that mount a volume in `freed`, which enters a pool. */
 async function stop(call: AdoptionCall, freed: readonly string[]): Promise<void> {
   const { compose, project, adoption, signal } = call;
   for (const group of inStopOrder(adoption))

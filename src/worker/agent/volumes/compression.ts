@@ -11,7 +11,7 @@ import { LinkSpeed } from "./link-speed.ts";
 export const MAX_INFLATED_BYTES = 1 << 20;
 /** A smaller chunk saves less time than it costs the receiver. */
 const MIN_BYTES = 4 << 10;
-/** A distant link takes this much at once, when its window is renewed. */
+/** Limit of the read-ahead. A link with a long round trip takes this much at once. */
 export const AHEAD_BYTES = 4 << 20;
 /** A chunk must shrink to this share. Otherwise the next ones are skipped, twice as many each time. */
 const MAX_SHARE = 0.9;
@@ -24,7 +24,7 @@ export interface CompressionDeps {
   readonly compressor: Compressor;
 }
 
-/** The place of the data in one kind of message. */
+/** Reads and replaces the data in one kind of message. */
 interface Envelope<T> {
   dataOf(message: T): Uint8Array | undefined;
   replace(message: T, payload: Payload): T;

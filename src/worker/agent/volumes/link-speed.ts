@@ -4,7 +4,7 @@ import type { Clock } from "../../../system/clock.ts";
 const FAST_BYTES_PER_MS = 25_000;
 /** A link is slow while it is this far behind a fast one. */
 const SLOW_LAG_MS = 50;
-/** The most that earlier messages count, either way. gRPC takes 16 of them at once, and then blocks for them all. */
+/** Limit of the summed lag or lead. gRPC buffers 16 messages, and then blocks until all have left. */
 const MAX_LAG_MS = 250;
 
 /** Judges a link by the time for which its sender waits. */

@@ -20,7 +20,7 @@ export function createdNetworksOf(labels: JsonView): readonly string[] {
 
 /**
  * Swarm networks with a driver such as macvlan, ipvlan or bridge. Each node has its own engine network
- * of the same name, from its first container to its last. A host bridge is never created or removed.
+ * of the same name, from its first container to its last. One that stands for a host's own bridge is never created or removed.
  */
 export class NodeLocalNetworks {
   readonly #http: DockerHttp;

@@ -11,7 +11,7 @@ import { type HttpRequest, send, transportTo } from "../../../rpc/engine-api/htt
 /** One more counts as a loop, whose URLs need not repeat: `/login?next=/login?next=…`. */
 const MAX_REDIRECTS = 5;
 const REDIRECTS = [301, 302, 303, 307, 308];
-/** Its name, and a value that a request may contain. */
+/** Matches `name=value` if a request header may contain it, and captures the name. */
 const COOKIE = /^([!-:<>-~]+)=[\t -:<-~\x80-\xff]*(?=;|$)/;
 const EXPIRED = /; *(?:max-age=(?:0|-\d+) *(?:;|$)|expires=[^;]*1970)/i;
 

@@ -18,7 +18,7 @@ export interface ServerSockets {
   readonly isListening: boolean;
 }
 
-/** The port 0 stands for all. */
+/** A 0 in `ports` matches every port. */
 export async function readSockets(pid: number, ports: readonly number[]): Promise<ServerSockets> {
   const read = (name: string): Promise<string> =>
     text(createReadStream(`/proc/${pid}/net/${name}`, { end: MAX_BYTES })).catch(() => "");

@@ -12,7 +12,7 @@ export interface ConversionCall extends Directory {
 export interface PoolEntry {
   /** Location of the staged copy. */
   readonly target: DirectoryTarget | undefined;
-  /** Slows the first pass down to what the pool's rounds can carry. */
+  /** Throttles the first pass, so that the pool's standby keeps up. */
   paced(archive: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
   /** Called between the two passes. */
   untilStopped(): Promise<unknown>;

@@ -30,7 +30,7 @@ export class HostOldFiles implements OldFiles {
   async list(names: readonly string[], signal: AbortSignal): Promise<readonly Directory[]> {
     const root = await this.#volumes.root(signal);
     const records = new OriginRecords(root);
-    // The files of a container belong to no volume.
+    // The archives of removed Compose containers belong to no volume.
     const found = (await this.#files.list(signal)).map((path) => ({ name: "", path }));
     for (const name of new Set([...names, ...(await records.names())])) {
       const origin = names.includes(name)

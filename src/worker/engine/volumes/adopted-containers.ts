@@ -143,7 +143,7 @@ export class DockerAdoptedContainers implements AdoptedContainers {
     await this.#post(pathOf("/containers/create", { name }), body, signal);
   }
 
-  /** A container that has stayed has the IDs of the removed networks. */
+  /** Disconnects first: a kept container still refers to the IDs of the removed networks. */
   async #connect(Container: string, details: JsonView, signal: AbortSignal): Promise<void> {
     for (const [name, endpoint] of details.at("NetworkSettings", "Networks").entries()) {
       if (["host", "none"].includes(name)) continue;

@@ -94,7 +94,7 @@ export async function copyTree(
     const writer = await (isBackground
       ? startPacking(from, undefined, signal, { isBackground })
       : startPacking(from, paths, signal, { reader }));
-    // Listed entries are copied during a pause, which the syncs would lengthen. A failure ends both programs.
+    // Only a live copy syncs in steps: for any other, services are waiting. A failure ends both programs.
     if (isBackground)
       pipeline(syncedTo(writer.output, to, signal), reader.input).catch(() => undefined);
     const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);

@@ -29,7 +29,7 @@ export async function watchWrites(
   await withDeadline(clock, LISTING_MS, signal, async (inner) => {
     for (const path of (await dataPaths(volumes, task, inner)) ?? [])
       listings.set(path, await listingOf(path, inner));
-  }).catch(() => undefined); // Every changed directory then counts.
+  }).catch(() => undefined); // Without a listing, every changed directory counts as a write.
   return async (later) => {
     const paths = await dataPaths(volumes, task, later);
     for (const path of paths ?? [])

@@ -41,7 +41,7 @@ export class ContainerFiles {
     return (await exists(path)) ? path : "";
   }
 
-  /** Writes no archive without any such file. */
+  /** Archives the files that the container has added or changed, if there are any. */
   async save(container: AdoptedContainer, present: JsonView, signal: AbortSignal): Promise<void> {
     const { id, name } = container;
     const changes = await this.#http.call({ path: `/containers/${id}/changes` }, signal);
@@ -63,7 +63,7 @@ export class ContainerFiles {
     }
   }
 
-  /** Unpacks the archive into the container's successor. If that fails, it stays as a leftover. */
+  /** Unpacks the archive into the container's successor. If that fails, the archive stays. */
   async putBack(container: AdoptedContainer, signal: AbortSignal): Promise<void> {
     const archive = await this.find(container, signal);
     if (archive === "") return;

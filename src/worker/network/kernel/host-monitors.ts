@@ -13,7 +13,7 @@ import type { ProgramResult, Run } from "./programs.ts";
 
 /** Resyncs that share one listing. It limits the harm of a change for which a kernel sends no event. */
 const MAX_ROUNDS = 20;
-/** ARP and the bridges' learning never rest. Only entries of tunnels, and static ones of bridges, matter. */
+/** ARP and MAC learning cause constant events. Only entries of tunnels, and static ones of bridges, matter. */
 const IGNORED_EVENT = new RegExp(
   String.raw`^\[NEIGH\](?!.*dev ${TUNNEL_PREFIX}|dev \S+ lladdr .* NOARP)`,
 );
@@ -32,7 +32,7 @@ interface Watch {
 /**
  * Remembers the host's listings until `ip monitor` or `nft monitor` reports a change. A monitor ends at
  * its first event, and the next one counts only after a whole interval of silence. So neither this
- * node's changes nor those of a restless program can cause a loop of resyncs.
+ * node's changes nor another program's frequent ones can cause a loop of resyncs.
  */
 export class HostMonitors {
   readonly #prefix: readonly string[];

@@ -54,7 +54,7 @@ const NO_IPTABLES = /ENOENT|No such file|not supported|can't initialize|does not
 /** The netfilter part of `HostKernel`: nftables, conntrack and iptables. */
 export class HostRules implements Netfilter {
   readonly #run: Run;
-  /** Bypasses `HostMonitors`, for which a probe that fails at every resync would be a change. */
+  /** Bypasses the cache of listings, which a probe that fails at every resync would keep clearing. */
   readonly #runProbe: Run;
   readonly #monitors: RuleMonitors | undefined;
   #hasConntrack: boolean | undefined;

@@ -108,7 +108,7 @@ export class BalancerBatch {
     return new Set(starting.map(({ serviceId }) => serviceId)).size >= MIN_STARTING_SERVICES;
   }
 
-  /** Holds only until the replacement runs, and while the removed addresses have no owner. */
+  /** True if it only ends the translation of unused addresses, in a service that awaits a replacement task. */
   #isCleanup({ before, after }: Difference<Balancer>): boolean {
     if (before === undefined || after?.backends.length !== 0) return false;
     const isFree = (address: string): boolean =>

@@ -49,7 +49,7 @@ function handlersOf(site: Site, route: ServedRoute): readonly object[] {
   ];
   return [
     ...guardsOf(site, route),
-    // A stopped route keeps its other handlers, because they show which service has it.
+    // A stopped route keeps the handlers below, from which the leader reads which service has the route.
     ...pageHandlers(route.isStopped === true, route.page),
     ...(route.stripsPrefix && path !== "" ? strip : []),
     ...(route.compresses ? [COMPRESS] : []),

@@ -1,6 +1,6 @@
 import { WAIT_LIMIT_MS } from "./protocol.ts";
 
-/** A site is known to bear the rate of its visitors. At twice that, its queue is gone after the length of the absence. */
+/** Rate of release, as a multiple of the rate of arrival. A queue then empties in the time that it took to fill. */
 const SPEED = 2;
 /** Between two requests of one site on one node: 200 a second for a burst, and 10 for a few visitors. */
 export const GAP_MS = { min: 5, max: 100 };
@@ -12,7 +12,7 @@ export interface Arrival {
   readonly startMs: number;
 }
 
-/** The gap for twice the queue's mean rate of arrival. Bursts are spread, because a site bears them only with their pauses. */
+/** The gap for twice the queue's mean rate of arrival. Bursts are spread: back to back, they could overload the site. */
 export function steadyGapMs(oldestFirst: readonly Arrival[]): number {
   const [first, last] = [oldestFirst[0], oldestFirst.at(-1)];
   if (!first || !last || first === last) return GAP_MS.max;

@@ -17,7 +17,7 @@ import { withDeadline } from "../../../../system/async/deadline.ts";
 import { ABSENCE_LIMIT_MS } from "./absences.ts";
 import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 
-/** A service that crashes or never listens, or a page that did not work before, delays the visitors no longer. */
+/** Longest wait for a service that crashes or never listens, or for a page that did not work before. */
 const GRACE_MS = 20_000;
 /** A database accepts connections a moment before it accepts queries. */
 const MARGIN_MS = 1000;
@@ -29,7 +29,7 @@ export interface ReturnDeps extends Pick<LeaderDeps, "store" | "clock"> {
   readonly probes: SiteProbeDeps | undefined;
 }
 
-/** "unknown" includes a page that never works, such as the root of some APIs. */
+/** State of the site's page before its absence. "unknown" includes a page that never works, such as the root of some APIs. */
 export type PagePast = "worked" | "broken" | "unknown";
 
 /** Call it when the site's absence begins: a slow start is also recorded as a fault. */

@@ -21,7 +21,7 @@ interface Drain {
 
 /** The requests that wait for one site, oldest first. They time out while it is closed, and leave at a pace while it is open. */
 export class SiteQueue {
-  /** True if it has had a form of a site with `confirm`, which needs the leader's generation. */
+  /** True once it has had a form of a site with `confirm`. It then opens only while a leader is connected. */
   needsLeader = false;
   readonly #clock: Clock;
   readonly #onEmpty: () => void;

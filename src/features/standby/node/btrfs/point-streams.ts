@@ -77,7 +77,7 @@ export async function addVolumes(
   const added = (await volumeNamesIn(source)).filter(
     (name) => names.includes(name) && !present.includes(name),
   );
-  // No volume has such a name. The second level hides the clone from `volumeNamesIn`.
+  // No volume's name begins with a dot.
   const staging = join(point, ".incoming");
   const clone = join(staging, "volume");
   const clear = (): Promise<string> => run("rm", ["-rf", staging], UNCANCELLED);
