@@ -46,8 +46,7 @@ function parameters<T>(runs: number): fc.Parameters<T> {
       ? { numRuns: runs }
       : {
           numRuns: Number.MAX_SAFE_INTEGER,
-          // The cast is safe: the plugin never reads the values.
-          plugins: [fc.interruptAfterTimeLimit(Number(seconds) * 1000) as fc.Plugin<T>],
+          plugins: [fc.interruptAfterTimeLimit(Number(seconds) * 1000)],
         };
   return { ...limit, seed: Number(seed ?? SEED), ...(path !== undefined && { path }) };
 }

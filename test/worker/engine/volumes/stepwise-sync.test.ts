@@ -46,7 +46,10 @@ test("syncedWhile: syncs until the writer ends, and then reports a failed sync",
     for (let turn = 0; turn < 10; turn++) await setImmediate();
   };
 
-  await syncedWhile(write(), async () => void syncs++, clock);
+  const sync = async (): Promise<void> => {
+    syncs++;
+  };
+  await syncedWhile(write(), sync, clock);
   const count = syncs;
   await write();
 
