@@ -9,8 +9,9 @@ import {
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
 import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.ts";
-import { writesStorage } from "../../../../model/task/shared-storage.ts";
+import { sharedStorageOf, writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
+import { isSite } from "../trial/pages.ts";
 
 const { PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
 
@@ -51,14 +52,25 @@ export function resumedRelease(
     ({ updateStatus: status }) =>
       status?.state === ROLLBACK_COMPLETED && timestampMs(status.startedAt) >= sinceMs,
   );
-  // The old code has since served on the results of the jobs. One that has failed may have damaged the data.
-  const isAccepted = ({ spec, updateStatus }: Service): boolean =>
-    isJobSpec(spec) && returned.length > 0 && updateStatus?.state !== PAUSED;
   const isHarmless = involved.every(
     (each) =>
-      returned.includes(each) || isAccepted(each) || leftDataAlone(each, tasksOf(each.id), sinceMs),
+      returned.includes(each) ||
+      worksBehind(returned, each) ||
+      leftDataAlone(each, tasksOf(each.id), sinceMs),
   );
   return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
+}
+
+/**
+ * True for a job or a background worker on whose results the old code of `returned` has since served.
+ * One that has failed may have damaged the data. A database may have converted its own files.
+ */
+function worksBehind(returned: readonly Service[], service: Service): boolean {
+  const { spec, updateStatus } = service;
+  if (returned.length === 0 || updateStatus?.state === PAUSED) return false;
+  const served = returned.flatMap((each) => sharedStorageOf(each.spec.task));
+  const hasOwnData = sharedStorageOf(spec.task).some((each) => !served.includes(each));
+  return isJobSpec(spec) || (!isSite(service) && !hasOwnData);
 }
 
 /** True if the service has started no new code since `sinceMs`. Old tasks leave the store, so their absence proves nothing. */

@@ -111,6 +111,30 @@ for (const [subject, writes] of [
   );
 }
 
+const worker = (V: string, more: object = {}): object =>
+  plain({ entrypoint: ["talk"], environment: { V }, depends_on: ["db"], ...more });
+
+for (const [subject, stays, ofSite, expected] of [
+  ["a worker", (V: string) => worker(V), {}, "V=1;order;later;"],
+  ["a worker on the site's files", (V: string) => worker(V, FILES), FILES, "V=1;order;later;"],
+  ["a service with its own data", (V: string) => worker(V, FILES), {}, "V=1;order;"],
+] as const) {
+  test.serial(
+    `undo: after a rollback that left ${subject} new, it keeps ${expected}`,
+    async (t) => {
+      const services = (V: string, command: string): object => ({
+        other: stays(V),
+        site: web(command, { depends_on: ["db"], ...ofSite }),
+      });
+      await using shop = await open(services("1", GOOD));
+
+      t.regex(await fail(shop, "1", services("2", CRASH)), /Rolled back: shop_site\n/);
+
+      t.is(await undoNext(shop, services("2", GOOD)), expected);
+    },
+  );
+}
+
 test.serial("undo: it goes back before a paused update whose container ran", async (t) => {
   const pausing = { deploy: { update_config: { failure_action: "pause" } } };
   await using shop = await open({ site: web(GOOD, pausing) });
