@@ -139,7 +139,7 @@ test.serial("hand-over: if the new home is lost first, the old one is advised", 
   t.is((await scene.volumes.volume("data"))?.copies[0]?.hostname, home.name);
 });
 
-test.serial("hand-over: replaced data leaves the pool, which becomes the standby", async (t) => {
+test.serial("hand-over: a pool with replaced data stays, and is not waited for", async (t) => {
   const scene = await RewindScene.up();
   await scene.restore(`data wal ${scene.at}`);
   await scene.cluster.sim.advance(30_000);
@@ -147,10 +147,12 @@ test.serial("hand-over: replaced data leaves the pool, which becomes the standby
 
   await shutDown(cluster, cluster.machine(home));
   await cluster.sim.advance(20_000);
+  const standby = await scene.standby();
   await volumes.recover(home);
 
-  t.is(await scene.standby(), home);
-  t.deepEqual(volumes.volumesOn(home).names.map(isReplacedName), [true, true]);
+  t.false(["", home, scene.home].includes(standby));
+  t.is(await scene.standby(), standby);
+  t.is(volumes.volumesOn(home).names.filter(isReplacedName).length, 2);
 });
 
 test.serial("hand-over: the old copy stays while the next standby is down", async (t) => {

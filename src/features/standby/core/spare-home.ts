@@ -7,6 +7,7 @@ import type { Node } from "../../../model/generated/types.ts";
 import { isLossless } from "../../../model/status/standby-status.ts";
 import { isRebootAnnounced, promotionProblem } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { evictedNames } from "./relocation.ts";
 import { reversibleFailover } from "./return-rule.ts";
 
 export interface SpareHome {
@@ -15,7 +16,10 @@ export interface SpareHome {
   readonly names: readonly string[];
 }
 
-/** Returns the node that has handed the volumes over with their last writes, while it has its superseded copy. */
+/**
+ * Returns the node that has handed the volumes over with their last writes, while it has its superseded copy.
+ * A pool that also has replaced data stays as it is: without that, it would differ from its last snapshot.
+ */
 function handedOverBy(view: VolumeView, { names }: StandbyGroup): SpareHome | undefined {
   const formerIdOf = (name: string): string | undefined => {
     const failover = view.homes.get(name)?.failover;
@@ -25,7 +29,9 @@ function handedOverBy(view: VolumeView, { names }: StandbyGroup): SpareHome | un
   if (!node) return undefined;
   const own = names.filter((name) => formerIdOf(name) === node.id);
   const [poolId, ...others] = new Set(own.map((name) => poolOn(view, node.id, name)));
-  return poolId && others.length === 0 ? { node, poolId, names: own } : undefined;
+  if (!poolId || others.length > 0) return undefined;
+  const hasReplacedData = evictedNames(view, { homeId: node.id, poolId, names: own }).length > 0;
+  return hasReplacedData ? undefined : { node, poolId, names: own };
 }
 
 /** Returns that node once its pool can become the standby, or another node has a copy that could take over. */

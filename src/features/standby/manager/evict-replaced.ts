@@ -12,7 +12,7 @@ import { homeNodeOf, poolOrder, type TurnCall } from "./standby-call.ts";
  */
 export async function evictReplaced(
   call: TurnCall,
-  group: Pick<StandbyGroup, "homeId" | "poolId" | "names">,
+  group: StandbyGroup,
   onStart: () => void,
 ): Promise<void> {
   const { store, relay, locks, log, signal } = call;

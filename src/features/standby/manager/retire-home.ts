@@ -10,7 +10,6 @@ import { takenMsOf } from "../core/snapshots.ts";
 import { spareHomeOf } from "../core/spare-home.ts";
 import { describePool } from "./compare.ts";
 import { endWaivers } from "./end-waivers.ts";
-import { evictReplaced } from "./evict-replaced.ts";
 import { linkRecord, sameGroup } from "./records.ts";
 import { homeNodeOf, ignoreOperational, type TurnCall } from "./standby-call.ts";
 import { demote, repeatSnapshot } from "./switch-over.ts";
@@ -28,7 +27,6 @@ export async function retireHome(call: TurnCall, planned: StandbyGroup): Promise
   const home = await describePool(call, homeNodeOf(call, planned), planned.poolId);
   if (snapshot === "" || !includes(home?.history ?? [], snapshot))
     precondition(`the superseded copy on ${displayName(node)} may have writes that the home lacks`);
-  await evictReplaced(call, { homeId: node.id, poolId, names }, () => undefined);
   const group = store.view((tx) => sameGroup(tx, planned));
   const copy = { nodeId: node.id, poolId, snapshot, copiedMs: takenMsOf(snapshot), names };
   const record = formerHome(vacated({ id: newId(entropy), mode: group.mode ?? "" }), copy);
