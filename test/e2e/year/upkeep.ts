@@ -80,8 +80,11 @@ function unlisted(
       .filter(({ hostname }) => hostname === host)
       .map((copy) => ({ name, role: "", ...copy })),
   );
-  // Every old pool has a copy of the database.
-  const old = listed.filter(({ name, role }) => name.startsWith(VOLUMES[0]) && role !== "home");
+  // Every old pool has a database: the shop's, or one that `down -v` has kept of another project.
+  const old = listed.filter(
+    ({ name, role }) =>
+      (name.startsWith(VOLUMES[0]) || name.includes("_data.replaced-")) && role !== "home",
+  );
   // A former standby's pool stays until its points are copied, which `volume history` shows.
   const poolCount = old.length + (copiesPoints(survey) ? 1 : 0);
   return [
