@@ -131,16 +131,17 @@ function loseDisk(step: Step): Promise<void> {
     await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
     await step
       .repair(`node replace --yes ${home.name} root@${home.name}`)
-      .catch((error: unknown) => giveUpPreviews(step, error));
+      .catch((error: unknown) => giveUpNeighbours(step, error));
   });
 }
 
-/** Follows the advice for volumes without a backup, if all of them belong to previews. */
-async function giveUpPreviews({ laptop }: Step, error: unknown): Promise<void> {
+/** Follows the advice for volumes without a backup, if all belong to previews or to the removed project `notes`. */
+async function giveUpNeighbours({ laptop }: Step, error: unknown): Promise<void> {
   const [, list, nodeId] =
     /has the data of (.*)\. If it .*'skein node rm (\w+)'/.exec(messageOf(error)) ?? [];
   const names = list?.split(", ") ?? [""];
-  if (!names.every((name) => name.startsWith(PREVIEW_PREFIX))) throw error;
+  if (!names.every((name) => name.startsWith(PREVIEW_PREFIX) || name.startsWith("notes_")))
+    throw error;
   for (const name of names) await laptop.must(`volume forget --yes ${name}`);
   await laptop.must(`node rm ${nodeId}`);
 }
