@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { crc32c } from "../../src/base/bytes/crc32c.ts";
 import { holds } from "../support/properties.ts";
 
@@ -20,8 +20,8 @@ test("crc32c: matches the published test vectors", (t) => {
   t.is(crc32c(new Uint8Array(0)), 0);
 });
 
-test("crc32c: matches the bitwise implementation for any byte range", (t) => {
-  holds(
+test("crc32c: matches the bitwise implementation for any byte range", async (t) => {
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(80), fc.nat(80), (bytes, a, b) => {
       const [from, to] = [Math.min(a, b, bytes.length), Math.min(Math.max(a, b), bytes.length)];

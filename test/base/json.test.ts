@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseJson, stringifyJson } from "../../src/base/json.ts";
 import { holds } from "../support/properties.ts";
 
@@ -41,8 +41,8 @@ test("parseJson: strings with quotes, backslashes and digits are not mistaken fo
   t.deepEqual(parseJson(forged), ["\ufffd9007199254740993", 9007199254740993n]);
 });
 
-test("parseJson: round-trips any output of JSON.stringify", (t) => {
-  holds(
+test("parseJson: round-trips any output of JSON.stringify", async (t) => {
+  await holds(
     t,
     fc.property(fc.jsonValue(), fc.nat(4), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);

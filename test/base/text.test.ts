@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shortened, wellFormed } from "../../src/base/text.ts";
 import { holds } from "../support/properties.ts";
 
@@ -15,13 +15,13 @@ test("shortened: a long text keeps its beginning and its end", (t) => {
   t.is(shortened("0123456789abcdef", 11), "0123 … cdef");
 });
 
-test("shortened: respects the size limit and never splits a character", (t) => {
+test("shortened: respects the size limit and never splits a character", async (t) => {
   const sizes = [
     (text: string): number => text.length,
     (text: string): number => encodeURI(text).length,
   ];
   const texts = fc.string({ unit: fc.constantFrom("a", "%", "ä", "✓", "😀"), maxLength: 200 });
-  holds(
+  await holds(
     t,
     fc.property(texts, fc.integer({ min: 20, max: 300 }), (text, max) => {
       for (const sizeOf of sizes) {

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeMessage } from "../../src/gossip/core/messages.ts";
 import { decodePushPull, encodePushPull } from "../../src/gossip/core/push-pull.ts";
 import { Envelope } from "../../src/gossip/envelope.ts";
@@ -227,7 +227,7 @@ test.serial("gossip: random input neither throws nor changes the member list", a
       .tuple(fc.nat(13), fc.uint8Array({ maxLength: 60 }))
       .map(([type, rest]) => Uint8Array.of(type, ...rest)),
   );
-  holds(
+  await holds(
     t,
     fc.property(arbitrary, (bytes) => {
       gossip.packet(bytes, addressOf(8));

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from "node:net";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   containsIp,
   distanceIp,
@@ -15,8 +15,8 @@ import { holds } from "../support/properties.ts";
 
 const anyAddress = fc.oneof(fc.ipV4(), fc.ipV6());
 
-test("parseIpAddress: accepts the same addresses as Node.js", (t) => {
-  holds(
+test("parseIpAddress: accepts the same addresses as Node.js", async (t) => {
+  await holds(
     t,
     fc.property(anyAddress, (text) => isIP(text) !== 0 && parseIpAddress(text) !== undefined),
   );
@@ -40,7 +40,7 @@ test("parseIpAddress: accepts the same addresses as Node.js", (t) => {
   }
 });
 
-test("containsIp: agrees with Node.js's BlockList", (t) => {
+test("containsIp: agrees with Node.js's BlockList", async (t) => {
   const subnet = fc.oneof(
     fc.record({
       address: fc.ipV4(),
@@ -53,7 +53,7 @@ test("containsIp: agrees with Node.js's BlockList", (t) => {
       family: fc.constant("ipv6" as const),
     }),
   );
-  holds(
+  await holds(
     t,
     fc.property(subnet, fc.ipV4(), fc.ipV6(), ({ address, bits, family }, v4, v6) => {
       const list = new BlockList();

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   LogStream,
   makeLogContext,
@@ -21,12 +21,12 @@ function line(taskId: string, seconds: number, stream: LogStream, text = ""): Lo
 const OUT = LogStream.LOG_STREAM_STDOUT;
 const ERR = LogStream.LOG_STREAM_STDERR;
 
-test("LogPosition: repeated interruptions cause no duplicates or gaps", (t) => {
+test("LogPosition: repeated interruptions cause no duplicates or gaps", async (t) => {
   const lines = fc.array(
     fc.record({ step: fc.integer({ min: 0, max: 2 }), stream: fc.constantFrom(OUT, ERR) }),
     { maxLength: 40 },
   );
-  holds(
+  await holds(
     t,
     fc.property(lines, fc.array(fc.nat(40), { maxLength: 4 }), (steps, cuts) => {
       let seconds = 100;

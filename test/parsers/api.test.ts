@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ApiError } from "../../src/api/api-error.ts";
 import { parseFilters } from "../../src/api/http/filters.ts";
 import type { JsonCodec } from "../../src/api/json/codec/json-codec.ts";
@@ -69,7 +69,7 @@ function unlessBadRequest<T>(read: () => T): T | undefined {
   }
 }
 
-test("API request bodies: a mutated body is rejected with status 400 or survives a round trip", (t) => {
+test("API request bodies: a mutated body is rejected with status 400 or survives a round trip", async (t) => {
   const changed = fc.tuple(
     fc.constantFrom(...Object.keys(BODIES)),
     fc.array(fc.nat(), { minLength: 1, maxLength: 6 }),
@@ -78,7 +78,7 @@ test("API request bodies: a mutated body is rejected with status 400 or survives
       fc.constantFrom(-1, 2 ** 31, 2 ** 53, 1e300, "", "\uD800", [null], { "": 0 }),
     ),
   );
-  holds(
+  await holds(
     t,
     fc.property(changed, ([name, path, other]) => {
       const [codec, body] = BODIES[name]!;
@@ -94,11 +94,11 @@ test("API request bodies: a mutated body is rejected with status 400 or survives
   );
 });
 
-test("API filters: a mutated filter is rejected with status 400 or contains only strings", (t) => {
+test("API filters: a mutated filter is rejected with status 400 or contains only strings", async (t) => {
   const valid = fc
     .dictionary(fc.constantFrom("name", "label", "id"), fc.dictionary(fc.string(), fc.boolean()))
     .map((filters) => JSON.stringify(filters));
-  holds(
+  await holds(
     t,
     fc.property(fc.oneof(valid, nearly(valid), fc.json()), (text) => {
       const filters =
@@ -137,8 +137,8 @@ function rendersOrRejects(text: string): boolean {
   });
 }
 
-test("templates: a mutated template is rendered or rejected with a reason", (t) => {
-  holds(t, fc.property(nearly(fc.constantFrom(...TEMPLATES)), rendersOrRejects), 3_000);
+test("templates: a mutated template is rendered or rejected with a reason", async (t) => {
+  await holds(t, fc.property(nearly(fc.constantFrom(...TEMPLATES)), rendersOrRejects), 3_000);
 });
 
 test("templates: very long input does not hang the parser", (t) => {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseDotEnvAs } from "../../src/features/compose/core/dotenv.ts";
 import { loadCompose } from "../../src/features/compose/core/load.ts";
 import { scalarAt } from "../../src/features/compose/core/located.ts";
@@ -29,12 +29,12 @@ function problemsOf(text: string): readonly string[] {
   return errors.map(findingText);
 }
 
-test("Compose files: a mutated file loads or yields errors with line numbers", (t) => {
+test("Compose files: a mutated file loads or yields errors with line numbers", async (t) => {
   // Use prefixes of the files: in a long file, one early syntax error would hide the rest.
   const files = fc
     .tuple(fc.constantFrom(...STACKS), fc.nat())
     .map(([text, at]) => firstLines(text, at));
-  holds(
+  await holds(
     t,
     fc.property(nearly(files), (text) =>
       problemsOf(text).every((problem) => /^compose\.yaml:\d+:\d+: .{10}/s.test(problem)),
@@ -56,7 +56,7 @@ test("Compose files: very long input does not hang the parser", (t) => {
   }
 });
 
-test("Compose files: the short port syntax parses the same as --publish", (t) => {
+test("Compose files: the short port syntax parses the same as --publish", async (t) => {
   const short = fc
     .tuple(fc.integer({ min: 1, max: 65_530 }), fc.nat(3), fc.constantFrom("", "/udp", "/TCP"))
     .map(([port, more, protocol]) => `${port}-${port + more}:${port}-${port + more}${protocol}`);
@@ -65,7 +65,7 @@ test("Compose files: the short port syntax parses the same as --publish", (t) =>
     nearly(fc.oneof(short, fc.constantFrom("80", "8080:80", "53:53/udp"))),
   );
   const at = { file: "compose.yaml", line: 1, column: 1 };
-  holds(
+  await holds(
     t,
     fc.property(texts, (text) => {
       const report = new Report();

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { agedResponse, cacheableResponse } from "../../src/worker/overlay/dns/cached-response.ts";
 import {
   answerTo,
@@ -40,10 +40,10 @@ test("withinUdpLimit: keeps the records that fit the client's limit, and marks t
   t.is(withinUdpLimit({ ...plain, udpSize: 4_096 }, large), large);
 });
 
-test("DNS forwarding: no damaged query or response throws", (t) => {
+test("DNS forwarding: no damaged query or response throws", async (t) => {
   const queries = nearlyBytes(fc.constant(withOptions([...PADDING, ...COOKIE])));
   const responses = nearlyBytes(fc.integer({ min: 0, max: 100 }).map(responseWith));
-  holds(
+  await holds(
     t,
     fc.property(queries, responses, (bytes, response) => {
       const query = parseQuery(bytes) ?? plain;
@@ -54,13 +54,13 @@ test("DNS forwarding: no damaged query or response throws", (t) => {
   );
 });
 
-test("DNS cache: no damaged response throws, or changes its size in the cache", (t) => {
+test("DNS cache: no damaged response throws, or changes its size in the cache", async (t) => {
   const specs = [
     { answers: [addressRecord(1), addressRecord(2)] },
     { flags: 3, authority: [soaRecord(60, 60)] },
   ];
   const sound = specs.map((spec) => responseTo(queryFor("a.test", 1), spec));
-  holds(
+  await holds(
     t,
     fc.property(nearlyBytes(fc.constantFrom(...sound)), (response) => {
       const cached = cacheableResponse(plain, response);

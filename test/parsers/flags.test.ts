@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseFileFlag, parseNetworkFlag } from "../../src/cli/notation/attachment.ts";
 import { parseCapability } from "../../src/cli/notation/capability.ts";
 import { parseCsvRecord } from "../../src/cli/notation/csv.ts";

@@ -1,6 +1,6 @@
 import { domainToASCII } from "node:url";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { asciiName } from "../../src/base/notation/international-name.ts";
 import { labelValue } from "../../src/model/labels/schema/value-types.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
@@ -22,13 +22,13 @@ test("asciiName: converts names of several scripts as a browser does", (t) => {
   t.is(asciiName("*.bücher.test"), "*.xn--bcher-kva.test");
 });
 
-test("asciiName: a converted name is never another than the browser's", (t) => {
+test("asciiName: a converted name is never another than the browser's", async (t) => {
   const letter = fc.oneof(
     fc.constantFrom("a", "Z", "7", "-"),
     fc.integer({ min: 0xa0, max: 0x1000 }).map((code) => String.fromCodePoint(code)),
     fc.integer({ min: 0x4e00, max: 0x9fa5 }).map((code) => String.fromCodePoint(code)),
   );
-  holds(
+  await holds(
     t,
     fc.property(fc.array(letter, { minLength: 1, maxLength: 8 }), (letters) => {
       const name = `${letters.join("")}.test`;

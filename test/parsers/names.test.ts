@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseContainerRoute, urlFor } from "../../src/api/engine/remote/endpoints.ts";
 import { displayedImage } from "../../src/cli/format/image-name.ts";
 import {
@@ -11,7 +11,7 @@ import { holds } from "../support/properties.ts";
 
 const word = fc.stringMatching(/^[a-z0-9][a-z0-9_.-]{0,10}$/);
 
-test("image names: the familiar form refers to the same image", (t) => {
+test("image names: the familiar form refers to the same image", async (t) => {
   const digest = `sha256:${"a".repeat(64)}`;
   const image = fc.record({
     registry: fc.constantFrom("", "docker.io/", "index.docker.io/", "localhost:5000/", "ghcr.io/"),
@@ -19,7 +19,7 @@ test("image names: the familiar form refers to the same image", (t) => {
     name: word,
     tag: fc.option(word, { nil: undefined }),
   });
-  holds(
+  await holds(
     t,
     fc.property(image, ({ registry, path, name, tag }) => {
       const tagged = `${registry}${path}${name}${tag === undefined ? "" : `:${tag}`}`;
@@ -48,7 +48,7 @@ function normalized(image: string): string {
   ].join("/");
 }
 
-test("container routes: the forwarded URL refers to the same container", (t) => {
+test("container routes: the forwarded URL refers to the same container", async (t) => {
   const line = fc
     .tuple(
       fc.constantFrom("", "/v1.47"),
@@ -58,7 +58,7 @@ test("container routes: the forwarded URL refers to the same container", (t) => 
     .map(
       ([version, name, query]) => `${version}/containers/${encodeURIComponent(name)}/json${query}`,
     );
-  holds(
+  await holds(
     t,
     fc.property(fc.oneof(line, nearly(line)), (text) => {
       // A request line contains only Latin-1 characters.
@@ -71,9 +71,9 @@ test("container routes: the forwarded URL refers to the same container", (t) => 
   );
 });
 
-test("container network label: survives a round trip", (t) => {
+test("container network label: survives a round trip", async (t) => {
   const requests = fc.array(fc.record({ network: word, aliases: fc.array(word) }));
-  holds(
+  await holds(
     t,
     fc.property(requests, (networks) => {
       t.deepEqual(parseRequestedNetworks(formatRequestedNetworks(networks)), networks);

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { interpolateAs } from "../../src/features/compose/core/interpolate.ts";
 import { formatCpus } from "../../src/cli/format/quantity.ts";
 import { parseDuration, formatDuration } from "../../src/base/notation/duration.ts";

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
 import { OperationalError } from "../../src/base/errors.ts";
 import { err, ok, type Result } from "../../src/base/result.ts";
@@ -20,8 +20,8 @@ export interface TextParser<T> {
 
 /** Registers the tests that every text parser must pass. */
 export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextParser<T>): void {
-  test(`${name}: parses valid input`, (t) => {
-    holds(
+  test(`${name}: parses valid input`, async (t) => {
+    await holds(
       t,
       fc.property(valid, ([text, value]) => {
         t.deepEqual(parse(text), { ok: true, value }, JSON.stringify(text));
@@ -29,12 +29,12 @@ export function testParser<T>({ name, parse, valid, isCorrect, samples }: TextPa
     );
   });
 
-  test(`${name}: mutated input is parsed correctly or rejected with a reason`, (t) => {
+  test(`${name}: mutated input is parsed correctly or rejected with a reason`, async (t) => {
     const texts = fc.oneof(
       { weight: 4, arbitrary: nearly(valid.map(([text]) => text)) },
       fc.string({ unit: "binary" }),
     );
-    holds(
+    await holds(
       t,
       fc.property(texts, (text) => {
         const parsed = parse(text);

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Entry } from "../../src/raft/core/messages.ts";
 import {
   packEntries,
@@ -27,7 +27,7 @@ import {
 } from "../../src/worker/overlay/dns/dns-message.ts";
 import { queryFor } from "../support/dns.ts";
 import { nearlyBytes } from "../support/mutations.ts";
-import { holds, holdsLater, unlessRejected } from "../support/properties.ts";
+import { holds, unlessRejected } from "../support/properties.ts";
 import { readAnswer } from "./read-answer.ts";
 
 const label = fc.stringMatching(/^[a-z0-9_-]{1,63}$/);
@@ -47,8 +47,8 @@ const query = fc
     bytes: queryFor(queryName, type, { id: 7, ...(udpSize !== undefined && { udpSize }) }),
   }));
 
-test("DNS queries: survive a round trip", (t) => {
-  holds(
+test("DNS queries: survive a round trip", async (t) => {
+  await holds(
     t,
     fc.property(query, ({ queryName, type, bytes }) => {
       t.like(parseQuery(bytes), { id: 7, name: queryName, type, recordClass: 1, operation: 0 });
@@ -71,11 +71,11 @@ const record = (queryName: string): fc.Arbitrary<DnsRecord> => {
   );
 };
 
-test("DNS answers: an independent parser reads all records, or a prefix marked as truncated", (t) => {
+test("DNS answers: an independent parser reads all records, or a prefix marked as truncated", async (t) => {
   const answers = query.chain((each) =>
     fc.tuple(fc.constant(each), fc.array(record(each.queryName), { maxLength: 40 })),
   );
-  holds(
+  await holds(
     t,
     fc.property(answers, ([{ queryName, bytes }, records]) => {
       const parsed = parseQuery(bytes)!;
@@ -91,8 +91,8 @@ test("DNS answers: an independent parser reads all records, or a prefix marked a
   );
 });
 
-test("DNS queries: a corrupt query is rejected, or its question is echoed in the answer", (t) => {
-  holds(
+test("DNS queries: a corrupt query is rejected, or its question is echoed in the answer", async (t) => {
+  await holds(
     t,
     fc.property(nearlyBytes(query.map(({ bytes }) => bytes)), (bytes) => {
       const parsed = parseQuery(bytes);
@@ -116,8 +116,8 @@ const entries = fc
   )
   .map((all): readonly Entry[] => all.map((each, at) => ({ ...each, index: at + 8 })));
 
-test("raft records: entries survive a round trip, and damaged ones are rejected", (t) => {
-  holds(
+test("raft records: entries survive a round trip, and damaged ones are rejected", async (t) => {
+  await holds(
     t,
     fc.property(entries, (all) => {
       const packed = packEntries(3, all);
@@ -128,7 +128,7 @@ test("raft records: entries survive a round trip, and damaged ones are rejected"
     const packed = packEntries(3, all);
     return nearlyBytes(fc.constant(packed)).map((bytes) => ({ packed, bytes }));
   });
-  holds(
+  await holds(
     t,
     fc.property(damaged, ({ packed, bytes }) => {
       const read = unlessRejected(() => unpackEntries(bytes, "here"));
@@ -138,10 +138,10 @@ test("raft records: entries survive a round trip, and damaged ones are rejected"
   );
 });
 
-test("raft records: the vote and the members survive a round trip", (t) => {
+test("raft records: the vote and the members survive a round trip", async (t) => {
   const id = fc.bigInt({ min: 1n, max: 2n ** 64n - 1n });
   const ids = fc.array(id, { minLength: 1, maxLength: 4 });
-  holds(
+  await holds(
     t,
     fc.property(
       fc.maxSafeNat(),
@@ -158,7 +158,7 @@ test("raft records: the vote and the members survive a round trip", (t) => {
   );
 });
 
-test("LevelDB files: arbitrary bytes are parsed or rejected with a RangeError", (t) => {
+test("LevelDB files: arbitrary bytes are parsed or rejected with a RangeError", async (t) => {
   const unlessOutOfRange = (read: () => unknown): void => {
     try {
       read();
@@ -171,7 +171,7 @@ test("LevelDB files: arbitrary bytes are parsed or rejected with a RangeError", 
     fc.uint8Array({ maxLength: 200 }),
     fc.uint8Array({ maxLength: 60 }).map((rest) => Uint8Array.from([40, ...rest])),
   );
-  holds(
+  await holds(
     t,
     fc.property(bytes, (each) => {
       unlessOutOfRange(() => readLog(each));
@@ -206,9 +206,9 @@ async function all<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
 }
 
 test("log streams: frames are decoded correctly for any chunk size", async (t) => {
-  await holdsLater(
+  await holds(
     t,
-    fc.asyncProperty(frames, fc.integer({ min: 1, max: 50 }), async (written, size) => {
+    fc.property(frames, fc.integer({ min: 1, max: 50 }), async (written, size) => {
       const bytes = Buffer.concat(written.map((each) => each.bytes));
       const lines = await all(logLines(chunksOf(bytes, size), false));
       t.deepEqual(
@@ -228,9 +228,9 @@ test("log streams: frames are decoded correctly for any chunk size", async (t) =
 
 test("log streams: a corrupt stream yields lines or an OperationalError", async (t) => {
   const damaged = nearlyBytes(frames.map((each) => Buffer.concat(each.map(({ bytes }) => bytes))));
-  await holdsLater(
+  await holds(
     t,
-    fc.asyncProperty(damaged, fc.boolean(), async (bytes, tty) => {
+    fc.property(damaged, fc.boolean(), async (bytes, tty) => {
       for (const read of [
         () => all<unknown>(logLines(chunksOf(bytes, 30), tty)),
         () => all<unknown>(framesOf(chunksOf(bytes, 30))),
@@ -246,8 +246,8 @@ test("log streams: a corrupt stream yields lines or an OperationalError", async 
   );
 });
 
-test("DNS answers: every IPv6 address survives a round trip", (t) => {
-  holds(
+test("DNS answers: every IPv6 address survives a round trip", async (t) => {
+  await holds(
     t,
     fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (address) => {
       const parsed = parseQuery(queryFor("a", RecordType.AAAA))!;

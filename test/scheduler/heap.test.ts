@@ -1,10 +1,10 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Heap } from "../../src/scheduler/heap.ts";
 import { holds } from "../support/properties.ts";
 
-test("Heap: pops in ascending order after construction, push and sinkTop", (t) => {
-  holds(
+test("Heap: pops in ascending order after construction, push and sinkTop", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(fc.nat()), fc.array(fc.nat()), fc.nat(), (initial, pushed, increase) => {
       const items = initial.map((value) => ({ value }));

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { NodeStatus_State, TaskState, type Task } from "../../src/model/generated/types.ts";
 import { type Placement } from "../../src/scheduler/scheduler.ts";
 import { node, task } from "../support/build.ts";
@@ -19,13 +19,13 @@ const arbitraryTask = fc.record({
   maxReplicas: fc.constantFrom(0, 0, 1),
 });
 
-test("schedule: placements pass all filters, and pending tasks fit no node", (t) => {
+test("schedule: placements pass all filters, and pending tasks fit no node", async (t) => {
   const scenario = fc.record({
     nodes: fc.array(arbitraryNode, { maxLength: 5 }),
     tasks: fc.array(arbitraryTask, { maxLength: 12 }),
     limit: fc.integer({ min: 1, max: 20 }),
   });
-  holds(
+  await holds(
     t,
     fc.property(scenario, ({ nodes, tasks, limit }) => {
       const hosts = nodes.map(({ cpus, zone, state }, at) =>
@@ -83,12 +83,12 @@ test("schedule: placements pass all filters, and pending tasks fit no node", (t)
   );
 });
 
-test("schedule: balances equal nodes to within one task from any initial load", (t) => {
+test("schedule: balances equal nodes to within one task from any initial load", async (t) => {
   const scenario = fc.record({
     held: fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 8 }),
     count: fc.nat({ max: 60 }),
   });
-  holds(
+  await holds(
     t,
     fc.property(scenario, ({ held, count }) => {
       const nodes = held.map((_, at) => node(`n${at}`));

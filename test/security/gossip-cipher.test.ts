@@ -1,6 +1,6 @@
 import { createCipheriv } from "node:crypto";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { gossipCipher } from "../../src/security/gossip-cipher.ts";
 import { SEAL_BYTES } from "../../src/system/gossip-port.ts";
 import { holds } from "../support/properties.ts";
@@ -12,8 +12,8 @@ const HEAD = Uint8Array.of(10, 0, 0, 0, 5);
 const same = (left: Uint8Array | undefined, right: Uint8Array): boolean =>
   left !== undefined && Buffer.from(left).equals(right);
 
-test("gossip cipher: decrypts only with the same key and header", (t) => {
-  holds(
+test("gossip cipher: decrypts only with the same key and header", async (t) => {
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(16, 24, 32), (plain, size) => {
       const key = new Uint8Array(size).fill(3);
@@ -44,8 +44,8 @@ test("gossip cipher: decrypts padded version 0 messages", (t) => {
   t.is(gossipCipher.unseal(KEY, seal(17), HEAD), undefined);
 });
 
-test("gossip cipher: rejects random input without throwing", (t) => {
-  holds(
+test("gossip cipher: rejects random input without throwing", async (t) => {
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) =>
       [0, 1, 2].every(

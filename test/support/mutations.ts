@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Fragments that often break parsers: separators, quotes, escapes, prototype keys and multi-byte

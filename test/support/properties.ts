@@ -1,8 +1,7 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { inspect } from "node:util";
 import test, { type ExecutionContext } from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OperationalError } from "../../src/base/errors.ts";
 
 /** Default number of inputs per property, small enough for every test run. */
@@ -13,17 +12,26 @@ const SEED = 1;
  * Checks a property with `runs` inputs from a fixed seed; `npm run fuzz` uses new seeds. A failure
  * prints the shrunk input and the replay command.
  */
-export function holds<T>(t: ExecutionContext, property: fc.IProperty<T>, runs = RUNS): void {
-  finish(t, fc.check(property, parameters<T>(runs)));
-}
-
-/** `holds` for a property that is checked asynchronously. */
-export async function holdsLater<T>(
+export async function holds<T>(
   t: ExecutionContext,
-  property: fc.IAsyncProperty<T>,
+  property: fc.Property<T>,
   runs = RUNS,
 ): Promise<void> {
-  finish(t, await fc.check(property, parameters<T>(runs)));
+  const { FUZZ_SEED: seed, FUZZ_PATH: path, FUZZ_SECONDS: seconds } = process.env;
+  const report: fc.Plugin<T> = () => ({
+    onAllRunsComplete(details) {
+      if (seconds !== undefined) t.log(`${details.numRuns} inputs`);
+      if (details.failed) t.log(`Repeat it with: ${replayCommand(t.title, details)}`);
+    },
+  });
+  const limits = seconds === undefined ? [] : [fc.interruptAfterTimeLimit(Number(seconds) * 1000)];
+  await fc.assert(property, {
+    numRuns: seconds === undefined ? runs : Number.MAX_SAFE_INTEGER,
+    seed: Number(seed ?? SEED),
+    ...(path !== undefined && { path }),
+    plugins: [report, ...limits],
+  });
+  t.pass();
 }
 
 /**
@@ -37,29 +45,6 @@ export function unlessRejected<T>(parse: () => T): T | undefined {
     if (error instanceof OperationalError && error.message.length > 10) return undefined;
     throw error;
   }
-}
-
-function parameters<T>(runs: number): fc.Parameters<T> {
-  const { FUZZ_SEED: seed, FUZZ_PATH: path, FUZZ_SECONDS: seconds } = process.env;
-  const limit: fc.Parameters<T> =
-    seconds === undefined
-      ? { numRuns: runs }
-      : {
-          numRuns: Number.MAX_SAFE_INTEGER,
-          plugins: [fc.interruptAfterTimeLimit(Number(seconds) * 1000)],
-        };
-  return { ...limit, seed: Number(seed ?? SEED), ...(path !== undefined && { path }) };
-}
-
-function finish<T>(t: ExecutionContext, details: fc.RunDetails<T>): void {
-  if (process.env["FUZZ_SECONDS"] !== undefined) t.log(`${details.numRuns} inputs`);
-  if (!details.failed) {
-    t.pass();
-    return;
-  }
-  t.log(`Repeat it with: ${replayCommand(t.title, details)}`);
-  const { errorInstance: cause } = details;
-  throw new Error(`${fc.defaultReportMessage(details) ?? ""}\nGot ${inspect(cause)}`, { cause });
 }
 
 function replayCommand<T>(title: string, details: fc.RunDetails<T>): string {

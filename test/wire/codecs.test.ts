@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { OperationalError } from "../../src/base/errors.ts";
 import {
@@ -124,8 +124,8 @@ function anyOf(names: readonly string[]): fc.Arbitrary<readonly [name: string, v
   return fc.oneof(...values);
 }
 
-test("codecs: every message survives a round trip through bytes", (t) => {
-  holds(
+test("codecs: every message survives a round trip through bytes", async (t) => {
+  await holds(
     t,
     fc.property(anyOf([...messages.keys()]), ([name, value]) => {
       const codec = codecOf(name);
@@ -135,9 +135,9 @@ test("codecs: every message survives a round trip through bytes", (t) => {
   );
 });
 
-test("codecs: interoperate with the reflection codecs of protobufjs", (t) => {
+test("codecs: interoperate with the reflection codecs of protobufjs", async (t) => {
   const names = ["Task", "Service", "Node", "Cluster", "SessionMessage", "AssignmentsMessage"];
-  holds(
+  await holds(
     t,
     fc.property(anyOf(names.map((name) => `docker.swarmkit.v1.${name}`)), ([name, value]) => {
       const codec = codecOf(name);
@@ -150,13 +150,13 @@ test("codecs: interoperate with the reflection codecs of protobufjs", (t) => {
   );
 });
 
-test("codecs: corrupt input is rejected or decodes to a value that round-trips", (t) => {
+test("codecs: corrupt input is rejected or decodes to a value that round-trips", async (t) => {
   const bytes = anyOf([...messages.keys()]).chain(([name, value]) =>
     nearlyBytes(fc.constant(codecOf(name).encode(value))).map(
       (damaged) => [name, damaged] as const,
     ),
   );
-  holds(
+  await holds(
     t,
     fc.property(bytes, ([name, damaged]) => {
       const codec = codecOf(name);

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import { holds } from "../../support/properties.ts";
 
@@ -17,12 +17,12 @@ const data = fc.letrec((tie) => ({
   ),
 })).value;
 
-test("deepEqual: agrees with isDeepStrictEqual on plain data", (t) => {
-  holds(
+test("deepEqual: agrees with isDeepStrictEqual on plain data", async (t) => {
+  await holds(
     t,
     fc.property(data, data, (a, b) => deepEqual(a, b) === isDeepStrictEqual(a, b)),
   );
-  holds(
+  await holds(
     t,
     fc.property(data, (a) => deepEqual(a, structuredClone(a))),
   );

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Result } from "../../../src/base/result.ts";
 import { parseFileFlag, parseNetworkFlag } from "../../../src/cli/notation/attachment.ts";
 import { parseCapability } from "../../../src/cli/notation/capability.ts";
@@ -333,8 +333,8 @@ test("parsePublish, parseNetworkFlag, parseCpus: do not hang on a million charac
   t.false(parseCpus(`0.${digits.replaceAll("1", "0")}1`).ok);
 });
 
-test("parseCsvRecord: quoted fields round-trip", (t) => {
-  holds(
+test("parseCsvRecord: quoted fields round-trip", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(fc.string(), { minLength: 1 }), (fields) => {
       const text = fields.map((field) => `"${field.replaceAll('"', '""')}"`).join(",");
@@ -343,8 +343,8 @@ test("parseCsvRecord: quoted fields round-trip", (t) => {
   );
 });
 
-test("parseShellWords: single-quoted words round-trip", (t) => {
-  holds(
+test("parseShellWords: single-quoted words round-trip", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(fc.string()), (words) => {
       const text = words.map((word) => `'${word.replaceAll("'", `'"'"'`)}'`).join(" ");

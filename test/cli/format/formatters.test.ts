@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ago, humanDuration, timeOrder } from "../../../src/cli/format/ago.ts";
 import { displayedImage } from "../../../src/cli/format/image-name.ts";
 import { renderListing } from "../../../src/cli/format/listing.ts";
@@ -72,9 +72,9 @@ test("naturalOrder: compares digits numerically", (t) => {
   t.deepEqual([...sorted].reverse().sort(naturalOrder), sorted);
 });
 
-test("naturalOrder: is a total order", (t) => {
+test("naturalOrder: is a total order", async (t) => {
   const name = fc.stringMatching(/^[ab01]{0,5}$/);
-  holds(
+  await holds(
     t,
     fc.property(name, name, name, (a, b, c) => {
       t.is(Math.sign(naturalOrder(a, b)), -Math.sign(naturalOrder(b, a)) + 0);

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   parseDuration,
   parseNonNegativeDuration,
@@ -120,8 +120,8 @@ for (const [name, parse, table] of TABLES) {
   });
 }
 
-test("parseDuration: round-trips with formatDuration", (t) => {
-  holds(
+test("parseDuration: round-trips with formatDuration", async (t) => {
+  await holds(
     t,
     fc.property(fc.maxSafeNat(), (nanoseconds) => {
       const parsed = parseDuration(formatDuration(nanoseconds));

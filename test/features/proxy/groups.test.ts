@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { renderCaddyConfig } from "../../../src/features/proxy/core/plan/caddy-config.ts";
 import { countingConfig } from "../../../src/features/proxy/core/plan/caddy-counting.ts";
 import { groupedConfig } from "../../../src/features/proxy/core/plan/caddy-groups.ts";
@@ -72,14 +72,14 @@ const ROUTE = fc.record(
   { requiredKeys: ["host", "path"] },
 );
 
-test("groupedConfig: each name reaches the same routes in the same order", (t) => {
+test("groupedConfig: each name reaches the same routes in the same order", async (t) => {
   const routes = fc.uniqueArray(ROUTE, {
     selector: ({ host, path }) => host + path,
     minLength: 15,
     maxLength: 120,
     size: "max",
   });
-  holds(
+  await holds(
     t,
     fc.property(routes, (each) => {
       const config = flatConfig(each);

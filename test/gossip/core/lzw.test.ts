@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OperationalError } from "../../../src/base/errors.ts";
 import { unpackLzw } from "../../../src/gossip/core/lzw.ts";
 import { packLzw } from "../pack-lzw.ts";
@@ -7,8 +7,8 @@ import { holds } from "../../support/properties.ts";
 
 const LIMIT = 1 << 20;
 
-test("lzw: round-trips arbitrary bytes", (t) => {
-  holds(
+test("lzw: round-trips arbitrary bytes", async (t) => {
+  await holds(
     t,
     fc.property(
       fc.oneof(
@@ -44,8 +44,8 @@ test("lzw: rejects oversized output and truncated input", (t) => {
   t.throws(() => unpackLzw(packed.subarray(0, 20), LIMIT), { instanceOf: OperationalError });
 });
 
-test("lzw: random input throws only OperationalError", (t) => {
-  holds(
+test("lzw: random input throws only OperationalError", async (t) => {
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       try {

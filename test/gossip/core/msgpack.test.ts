@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OperationalError } from "../../../src/base/errors.ts";
 import { Fields, packMap, unpack } from "../../../src/gossip/core/msgpack.ts";
 import { holds } from "../../support/properties.ts";
@@ -12,8 +12,8 @@ test("msgpack: output matches memberlist's encoder", (t) => {
   t.is(Buffer.from(packed).toString("hex"), "83a55365714e6fcd012ca44e6f6465a161a44e61636bc3");
 });
 
-test("msgpack: round-trips a map", (t) => {
-  holds(
+test("msgpack: round-trips a map", async (t) => {
+  await holds(
     t,
     fc.property(
       fc.nat(0xffff_ffff),
@@ -68,9 +68,9 @@ test("msgpack: a missing field reads as zero, and a mistyped field is rejected",
   t.throws(() => new Fields(packMap({ a: hex("00") })).text("a"), { message: /plain text/ });
 });
 
-test("msgpack: random input throws only OperationalError", (t) => {
+test("msgpack: random input throws only OperationalError", async (t) => {
   t.throws(() => unpack(new Uint8Array(100).fill(0x91)), { message: /nested too deeply/ });
-  holds(
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       try {

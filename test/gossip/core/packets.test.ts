@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OperationalError } from "../../../src/base/errors.ts";
 import {
   MESSAGE,
@@ -61,8 +61,8 @@ function plain(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value));
 }
 
-test("packets: round-trips single and compound messages", (t) => {
-  holds(
+test("packets: round-trips single and compound messages", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(message, { minLength: 1, maxLength: 255 }), (messages) => {
       const decoded = decodePacket(encodePacket(messages.map(encodeMessage))).map(decodeMessage);
@@ -72,11 +72,11 @@ test("packets: round-trips single and compound messages", (t) => {
   );
 });
 
-test("packets: round-trips a push/pull", (t) => {
+test("packets: round-trips a push/pull", async (t) => {
   const members = fc.array(
     fc.tuple(alive, fc.constantFrom(...STATES)).map(([one, state]) => ({ ...one, state })),
   );
-  holds(
+  await holds(
     t,
     fc.property(members, fc.boolean(), bytes, (all, join, userState) => {
       const pushPull = { members: all, join, userState };
@@ -160,14 +160,14 @@ test("packets: a wrong checksum is refused", (t) => {
   t.throws(() => decodePacket(corrupt), { message: /checksum/ });
 });
 
-test("packets: random input throws only OperationalError", (t) => {
+test("packets: random input throws only OperationalError", async (t) => {
   const randomPacket = fc
     .tuple(fc.constantFrom(...Object.values(MESSAGE)), fc.uint8Array({ maxLength: 60 }))
     .map(([type, rest]) => Uint8Array.of(type, ...rest));
   const mutatedPacket = fc
     .tuple(fc.constantFrom(...Object.values(CAPTURED)), fc.nat(200), fc.nat(255))
     .map(([packet, at, byte]) => packet.with(Math.min(at, packet.length - 1), byte));
-  holds(
+  await holds(
     t,
     fc.property(fc.oneof(randomPacket, mutatedPacket), (packet) => {
       for (const read of [

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   TaskState,
   makeEndpoint,
@@ -131,8 +131,8 @@ function applyStep(scene: Scene, { kind, index, nets }: Step, serial: number): v
 
 const RUNS = Number(process.env["ALLOCATOR_RUNS"] ?? 300);
 
-test("AddressAllocator: random operations never allocate an address twice or leak one", (t) => {
-  holds(
+test("AddressAllocator: random operations never allocate an address twice or leak one", async (t) => {
+  await holds(
     t,
     fc.property(steps, (history) => {
       const scene = newScene();
@@ -168,8 +168,8 @@ test("AddressAllocator: random operations never allocate an address twice or lea
   );
 });
 
-test("AddressAllocator: removing all objects frees all addresses", (t) => {
-  holds(
+test("AddressAllocator: removing all objects frees all addresses", async (t) => {
+  await holds(
     t,
     fc.property(steps, (history) => {
       const scene = newScene();

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   AssignmentChange_AssignmentAction as Action,
   TaskState,
@@ -160,11 +160,11 @@ const histories = fc.array(
   }),
 );
 
-test("NodeAssignments: incremental changes produce the same set as a complete message", (t) => {
+test("NodeAssignments: incremental changes produce the same set as a complete message", async (t) => {
   // A task's references are immutable, and its state never regresses.
   const secretsOf = (id: string): readonly string[] =>
     NAMES.filter((_, index) => (id.charCodeAt(0) + index) % 2 === 0);
-  holds(
+  await holds(
     t,
     fc.property(histories, (history) => {
       const assignments = new NodeAssignments();

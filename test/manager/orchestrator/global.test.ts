@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   NodeSpec_Availability,
   NodeStatus_State,
@@ -83,7 +83,7 @@ test("reconcileGlobal: does not recreate a task that may not be restarted", (t) 
   t.is(reconcile([taskOn("n1", endedOptions)], [node("n1")]), "create on n1");
 });
 
-test("reconcileGlobal: is idempotent", (t) => {
+test("reconcileGlobal: is idempotent", async (t) => {
   const arbitraryNode = fc.record({
     state: fc.constantFrom(...Object.values(NodeStatus_State)),
     availability: fc.constantFrom(...Object.values(NodeSpec_Availability)),
@@ -94,7 +94,7 @@ test("reconcileGlobal: is idempotent", (t) => {
     state: fc.constantFrom(TaskState.NEW, TaskState.RUNNING, TaskState.FAILED),
     desired: fc.constantFrom(TaskState.RUNNING, TaskState.SHUTDOWN, TaskState.REMOVE),
   });
-  holds(
+  await holds(
     t,
     fc.property(
       fc.array(arbitraryNode, { maxLength: 3 }),

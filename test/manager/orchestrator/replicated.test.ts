@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   RestartPolicy_RestartCondition,
   TaskState,
@@ -163,8 +163,8 @@ const arbitraryTasks = fc
   )
   .map((records) => records.map((record, at) => task(`t${at}`, record)));
 
-test("reconcileReplicas: is idempotent and fills exactly the requested number of slots", (t) => {
-  holds(
+test("reconcileReplicas: is idempotent and fills exactly the requested number of slots", async (t) => {
+  await holds(
     t,
     fc.property(fc.nat({ max: 7 }), arbitraryTasks, (replicas, tasks) => {
       const after = apply(tasks, reconcileReplicas(service(replicas), tasks));

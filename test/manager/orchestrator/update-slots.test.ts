@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UpdateSlots } from "../../../src/manager/orchestrator/update/update-slots.ts";
 import { byId } from "../../../src/manager/store/sorted-objects.ts";
 import {
@@ -49,7 +49,7 @@ const anyRound = fc.record({
   preparedCount: fc.nat(2),
 });
 
-test("UpdateSlots: after any changes to tasks and nodes, equals a full computation", (t) => {
+test("UpdateSlots: after any changes to tasks and nodes, equals a full computation", async (t) => {
   const property = fc.property(
     fc.constantFrom(REPLICATED, GLOBAL),
     fc.array(anyRound),
@@ -68,7 +68,7 @@ test("UpdateSlots: after any changes to tasks and nodes, equals a full computati
       }
     },
   );
-  holds(t, property);
+  await holds(t, property);
 });
 
 test("UpdateSlots: recomputes only the slot of a changed task", (t) => {

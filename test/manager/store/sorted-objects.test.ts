@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SortedObjects, byId } from "../../../src/manager/store/sorted-objects.ts";
 import { holds } from "../../support/properties.ts";
 
@@ -10,8 +10,8 @@ const step = fc.oneof(
   fc.record({ do: fc.constant("list" as const) }),
 );
 
-test("SortedObjects: agrees with a Map whose values are sorted", (t) => {
-  holds(
+test("SortedObjects: agrees with a Map whose values are sorted", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const objects = new SortedObjects<{ id: string; value: number }>();

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Batch } from "../../../src/manager/store/batch.ts";
 import type { Action } from "../../../src/manager/store/action.ts";
 import { StoreState } from "../../../src/manager/store/store-state.ts";
@@ -68,8 +68,8 @@ function assertSame(
   t.deepEqual([tx.tasks.size], [model.size]);
 }
 
-test("store: matches a Map model across rollbacks, commits and a restore", (t) => {
-  holds(
+test("store: matches a Map model across rollbacks, commits and a restore", async (t) => {
+  await holds(
     t,
     fc.property(arbitraryTransactions, (transactions) => {
       const state = new StoreState();

@@ -1,14 +1,14 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Inflights } from "../../../src/raft/core/inflights.ts";
 import { holds } from "../../support/properties.ts";
 
-test("Inflights: matches an array-based model", (t) => {
+test("Inflights: matches an array-based model", async (t) => {
   const steps = fc.array(
     fc.record({ add: fc.boolean(), bytes: fc.nat({ max: 50 }), free: fc.nat({ max: 40 }) }),
     { maxLength: 60 },
   );
-  holds(
+  await holds(
     t,
     fc.property(steps, fc.integer({ min: 1, max: 5 }), (script, maxMessages) => {
       const limits = { maxMessages, maxBytes: 100 };

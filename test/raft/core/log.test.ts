@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RaftLog } from "../../../src/raft/core/log.ts";
 import type { Entry, Snapshot } from "../../../src/raft/core/messages.ts";
 import { holds } from "../../support/properties.ts";
@@ -55,12 +55,12 @@ test("maybeAppend: a conflict with a committed entry throws", (t) => {
   });
 });
 
-test("maybeAppend: matches an array-based model across leader changes", (t) => {
+test("maybeAppend: matches an array-based model across leader changes", async (t) => {
   const script = fc.array(
     fc.record({ at: fc.nat({ max: 6 }), terms: fc.array(fc.nat({ max: 2 }), { maxLength: 4 }) }),
     { maxLength: 20 },
   );
-  holds(
+  await holds(
     t,
     fc.property(script, (steps) => {
       const log = logOf();

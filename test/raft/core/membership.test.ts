@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { confStateOf, configurationOf } from "../../../src/raft/core/membership.ts";
 import { majorityOf } from "../../../src/raft/core/quorum.ts";
 import {
@@ -14,8 +14,8 @@ const changes: fc.Arbitrary<MembershipChange> = fc.record({
   raftId: fc.bigInt({ min: 0n, max: 7n }),
 });
 
-test("nextConfiguration: majorities before and after a single change always overlap", (t) => {
-  holds(
+test("nextConfiguration: majorities before and after a single change always overlap", async (t) => {
+  await holds(
     t,
     fc.property(ids, changes, (voters, change) => {
       const next = nextConfiguration(configurationOf({ voters }), change);

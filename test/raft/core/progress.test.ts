@@ -1,12 +1,12 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Progress } from "../../../src/raft/core/progress.ts";
 import { holds } from "../../support/properties.ts";
 
 const LIMITS = { maxMessages: 2, maxBytes: 1000 };
 const follower = (next: number): Progress => new Progress(next, LIMITS, { recentlyActive: true });
 
-test("Progress: next stays above match for any sequence of events", (t) => {
+test("Progress: next stays above match for any sequence of events", async (t) => {
   const steps = fc.array(
     fc.tuple(
       fc.constantFrom("send", "ack", "reject", "probe", "snapshot", "sent", "failed", "unpause"),
@@ -15,7 +15,7 @@ test("Progress: next stays above match for any sequence of events", (t) => {
     ),
     { maxLength: 60 },
   );
-  holds(
+  await holds(
     t,
     fc.property(steps, (script) => {
       const progress = follower(5);

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   isJointQuorum,
   isQuorum,
@@ -23,8 +23,8 @@ function majorityIndexByDefinition(match: readonly number[]): number {
   return Math.max(0, ...match.filter(isOnMajority));
 }
 
-test("majorityIndex: agrees with its definition", (t) => {
-  holds(
+test("majorityIndex: agrees with its definition", async (t) => {
+  await holds(
     t,
     fc.property(matches, (match) => {
       const fast = majorityIndex(votersOf(match), (voter) => match[Number(voter)] ?? 0);
@@ -47,12 +47,12 @@ test("majorityOf: returns the smallest size at which any two sets overlap", (t) 
   }
 });
 
-test("tallyVotes: is decided exactly when no further vote can change it", (t) => {
+test("tallyVotes: is decided exactly when no further vote can change it", async (t) => {
   const ballots = fc.array(fc.constantFrom(true, false, undefined), {
     minLength: 1,
     maxLength: 7,
   });
-  holds(
+  await holds(
     t,
     fc.property(ballots, (ballot) => {
       const votes = new Map<bigint, boolean>();
@@ -144,8 +144,8 @@ test("joint elections: are decided exactly when no further vote can change the r
   t.pass();
 });
 
-test("joint quorums: two equal sets behave like a single set", (t) => {
-  holds(
+test("joint quorums: two equal sets behave like a single set", async (t) => {
+  await holds(
     t,
     fc.property(matches, (match) => {
       const voters = votersOf(match);

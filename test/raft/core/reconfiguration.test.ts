@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   confStateOf,
   configurationOf,
@@ -48,8 +48,8 @@ function haveDisjointQuorums(a: Voters, b: Voters): boolean {
   return false;
 }
 
-test("nextConfiguration: consecutive configurations never have disjoint quorums", (t) => {
-  holds(
+test("nextConfiguration: consecutive configurations never have disjoint quorums", async (t) => {
+  await holds(
     t,
     fc.property(changes, (steps) => {
       let from = configurationOf({ voters: [1n, 2n, 3n] });
@@ -65,8 +65,8 @@ test("nextConfiguration: consecutive configurations never have disjoint quorums"
   );
 });
 
-test("nextConfiguration: no member is both voter and learner, and one voter always remains", (t) => {
-  holds(
+test("nextConfiguration: no member is both voter and learner, and one voter always remains", async (t) => {
+  await holds(
     t,
     fc.property(changes, (steps) => {
       let from = configurationOf({ voters: [1n, 2n, 3n] });
@@ -89,8 +89,8 @@ test("nextConfiguration: no member is both voter and learner, and one voter alwa
   );
 });
 
-test("nextConfiguration: a configuration restored from a snapshot behaves like the original", (t) => {
-  holds(
+test("nextConfiguration: a configuration restored from a snapshot behaves like the original", async (t) => {
+  await holds(
     t,
     fc.property(changes, (steps) => {
       let direct = configurationOf({ voters: [1n, 2n, 3n] });

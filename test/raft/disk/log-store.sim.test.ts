@@ -1,12 +1,12 @@
 import test, { type ExecutionContext } from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { errorCodeOf, messageOf } from "../../../src/base/errors.ts";
 import type { Entry } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { mergeWrites } from "../../../src/raft/disk/log-store.ts";
 import { seal } from "../../../src/raft/disk/records.ts";
 import { CALM_DISK } from "../../simulator/disk.ts";
-import { holdsLater } from "../../support/properties.ts";
+import { holds } from "../../support/properties.ts";
 import {
   entry,
   write,
@@ -175,9 +175,9 @@ async function assertDataLoss(
 }
 
 test.serial("LogStore: matches an array-based model for any sequence of writes", async (t) => {
-  await holdsLater(
+  await holds(
     t,
-    fc.asyncProperty(scripts(12), async (script) => {
+    fc.property(scripts(12), async (script) => {
       const fixture = await LogStoreFixture.fresh();
       const expected = await replay(fixture, script);
       await fixture.open();
@@ -246,9 +246,9 @@ async function replay(fixture: LogStoreFixture, script: readonly Step[]): Promis
 test.serial(
   "LogStore: corrupting any record either throws dataLoss or changes nothing",
   async (t) => {
-    await holdsLater(
+    await holds(
       t,
-      fc.asyncProperty(
+      fc.property(
         scripts(8),
         fc.nat(),
         fc.constantFrom("rot", "tear", "damage"),

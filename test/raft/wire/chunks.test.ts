@@ -1,9 +1,9 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RaftpbMessage } from "../../../src/model/generated/types.ts";
 import { joinMessage, splitMessage } from "../../../src/raft/wire/chunks.ts";
 import { messageToWire } from "../../../src/raft/wire/message-codec.ts";
-import { holdsLater } from "../../support/properties.ts";
+import { holds } from "../../support/properties.ts";
 
 const snapshotMessage = (data: Uint8Array, index = 9): RaftpbMessage =>
   messageToWire({
@@ -34,9 +34,9 @@ async function read(chunks: AsyncIterable<{ message: RaftpbMessage }>): Promise<
 }
 
 test("snapshots: round-trip through splitMessage and joinMessage", async (t) => {
-  await holdsLater(
+  await holds(
     t,
-    fc.asyncProperty(
+    fc.property(
       fc.uint8Array({ maxLength: 60 }),
       fc.integer({ min: 1, max: 20 }),
       async (data, size) => {

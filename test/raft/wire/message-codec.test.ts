@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   makeRaftMember,
   makeRaftpbConfChange,
@@ -68,8 +68,8 @@ const messages = fc
   .tuple(envelope, fc.oneof(...bodies))
   .map(([head, body]) => ({ ...head, ...body }) as Message); // Each body matches one message type.
 
-test("raft messages: all types round-trip through etcd's encoding", (t) => {
-  holds(
+test("raft messages: all types round-trip through etcd's encoding", async (t) => {
+  await holds(
     t,
     fc.property(messages, (message) => {
       const bytesOnWire = RaftpbMessageCodec.encode(messageToWire(message));

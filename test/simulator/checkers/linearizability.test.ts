@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isLinearizable, type Operation } from "./linearizability.ts";
 import { holds } from "../../support/properties.ts";
 
@@ -63,7 +63,7 @@ test("linearizability: terminates with many overlapping reads", (t) => {
   t.false(isLinearizable(0, [...turns, read(2, 0, 100)]));
 });
 
-test("linearizability: agrees with a brute-force search", (t) => {
+test("linearizability: agrees with a brute-force search", async (t) => {
   const operation = fc
     .record({
       isRead: fc.boolean(),
@@ -77,7 +77,7 @@ test("linearizability: agrees with a brute-force search", (t) => {
       if (isRead) return read(value, calledAt, answeredAt);
       return write(value, calledAt, known ? answeredAt : undefined);
     });
-  holds(
+  await holds(
     t,
     fc.property(fc.array(operation, { maxLength: 5 }), (operations) => {
       t.is(isLinearizable(0, operations), tryAll(0, operations));

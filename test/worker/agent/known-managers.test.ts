@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Prng } from "../../../src/base/prng.ts";
 import { makePeer, makeWeightedPeer } from "../../../src/model/generated/types.ts";
 import type { WeightedPeer } from "../../../src/model/generated/types.ts";
@@ -62,9 +62,9 @@ test("KnownManagers: replace adopts a new list and ignores an empty one", (t) =>
   t.deepEqual(managers.addresses, ["b", "c"]);
 });
 
-test("KnownManagers: weights stay finite for any sequence of observations", (t) => {
+test("KnownManagers: weights stay finite for any sequence of observations", async (t) => {
   const observations = fc.array(fc.constantFrom("success" as const, "failure" as const));
-  holds(
+  await holds(
     t,
     fc.property(observations, (history) => {
       const managers = new KnownManagers(["a", "b"]);

@@ -1,8 +1,8 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LogStream, makeLogSubscriptionOptions } from "../../../src/model/generated/types.ts";
 import { logLines, logsQuery } from "../../../src/worker/engine/docker-logs.ts";
-import { holdsLater } from "../../support/properties.ts";
+import { holds } from "../../support/properties.ts";
 
 const OUT = 1;
 const ERR = 2;
@@ -51,9 +51,9 @@ test("docker logs: parses both streams with timestamps and attributes at any chu
     [LogStream.LOG_STREAM_STDERR, 1767323046, 500_000_000, "oops\n", ["env=a,b", "x=1"]],
     [LogStream.LOG_STREAM_STDOUT, 1767323047, 0, "no end", []],
   ];
-  await holdsLater(
+  await holds(
     t,
-    fc.asyncProperty(fc.array(fc.nat(bytes.length), { maxLength: 20 }), async (cuts) => {
+    fc.property(fc.array(fc.nat(bytes.length), { maxLength: 20 }), async (cuts) => {
       t.deepEqual(await read(inChunks(bytes, cuts), false), expected);
     }),
     50,
@@ -84,9 +84,9 @@ for (const [kind, prefix, texts] of [
     const expected = await read(inChunks(framed, []), false);
     const bytes = Buffer.from(entries.join(""));
     const nearPrefix = fc.integer({ min: CHUNK.length, max: CHUNK.length + 120 });
-    await holdsLater(
+    await holds(
       t,
-      fc.asyncProperty(fc.array(fc.oneof(nearPrefix, fc.nat(bytes.length))), async (cuts) => {
+      fc.property(fc.array(fc.oneof(nearPrefix, fc.nat(bytes.length))), async (cuts) => {
         t.deepEqual(await read(inChunks(bytes, cuts), true), expected);
       }),
       10,

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatIp, parseIpAddress } from "../../../src/model/ip-address.ts";
 import { bareAddress, hardwareAddress } from "../../../src/worker/overlay/addresses.ts";
 import { holds } from "../../support/properties.ts";
@@ -17,9 +17,9 @@ test("bareAddress: strips the prefix length and canonicalizes the address", (t) 
   for (const [text, bare] of Object.entries(cases)) t.is(bareAddress(text), bare, text);
 });
 
-test("formatIp: round-trips through parseIpAddress", (t) => {
+test("formatIp: round-trips through parseIpAddress", async (t) => {
   const bytes = fc.array(fc.constantFrom(0, 1, 255, 16), { minLength: 16, maxLength: 16 });
-  holds(
+  await holds(
     t,
     fc.property(bytes, (address) => {
       t.deepEqual(parseIpAddress(formatIp(address)), address);

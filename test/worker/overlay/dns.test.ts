@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   makeOverlayChange,
   makeOverlayEndpoint,
@@ -166,7 +166,7 @@ test("dns message: an oversized response is truncated and flagged", (t) => {
   t.is(parseAnswer(long).addresses.length, 200);
 });
 
-test("dns message: arbitrary input never throws or produces an oversized response", (t) => {
+test("dns message: arbitrary input never throws or produces an oversized response", async (t) => {
   const sound = [queryFor("web", 1, { udpSize: 1232 }), queryFor("a.b.c", 28)];
   const broken = fc
     .tuple(
@@ -179,7 +179,7 @@ test("dns message: arbitrary input never throws or produces an oversized respons
       for (const [at, value] of changes) copy[at % copy.length] = value;
       return copy;
     });
-  holds(
+  await holds(
     t,
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 600 }), broken), (bytes) => {
       const query = parseQuery(bytes);

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   makeOverlayChange,
   makeOverlayEndpoint,
@@ -48,8 +48,8 @@ const sorted = (entries: Iterable<TunnelEntry>): TunnelEntry[] =>
   [...entries].sort((left, right) => (entryKey(left) < entryKey(right) ? -1 : 1));
 const present = <T>(items: readonly (T | undefined)[]): T[] => items.flatMap((item) => item ?? []);
 
-test("overlay plan: incremental changes produce the same state as one complete message", (t) => {
-  holds(
+test("overlay plan: incremental changes produce the same state as one complete message", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(arbitraryChange, { minLength: 1, maxLength: 12 }), (changes) => {
       const step = new OverlayPlan(LOCAL_NODE);
@@ -107,8 +107,8 @@ test("overlay plan: incremental changes produce the same state as one complete m
   );
 });
 
-test("overlay plan: removing all networks leaves no state behind", (t) => {
-  holds(
+test("overlay plan: removing all networks leaves no state behind", async (t) => {
+  await holds(
     t,
     fc.property(fc.array(arbitraryChange, { maxLength: 10 }), (changes) => {
       const plan = new OverlayPlan(LOCAL_NODE);

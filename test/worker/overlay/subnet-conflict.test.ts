@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import test from "ava";
 import { SubnetComparison } from "../../../src/worker/overlay/subnet-conflict.ts";
 import { holds } from "../../support/properties.ts";
@@ -93,7 +93,7 @@ function devicesTo(host: number, routes: readonly (Subnet & { device: string })[
   return [...new Set(best)].join(" or ");
 }
 
-test("SubnetComparison: conflicts agree with a model of longest-prefix routing", (t) => {
+test("SubnetComparison: conflicts agree with a model of longest-prefix routing", async (t) => {
   const scene = fc.record({
     bridge: subnet,
     others: fc.array(subnet, { maxLength: 3 }),
@@ -101,7 +101,7 @@ test("SubnetComparison: conflicts agree with a model of longest-prefix routing",
     managers: fc.array(fc.nat(15), { maxLength: 2 }),
     nodes: fc.array(fc.nat(15), { maxLength: 1 }),
   });
-  holds(
+  await holds(
     t,
     fc.property(scene, ({ bridge, others, vital, managers, nodes }) => {
       const addressOf = (host: number): string => `10.0.0.${host}`;

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isTerminal } from "../../../src/model/task/task-state.ts";
 import { TaskState, makeTask, makeTaskStatus } from "../../../src/model/generated/types.ts";
 import { nextStep } from "../../../src/worker/task/next-step.ts";
@@ -50,7 +50,7 @@ for (const [stateName, goals] of Object.entries(EXPECTED)) {
   }
 }
 
-test("nextStep: a task whose steps all succeed reaches its desired state", (t) => {
+test("nextStep: a task whose steps all succeed reaches its desired state", async (t) => {
   const desired = fc.constantFrom(
     TaskState.READY,
     TaskState.RUNNING,
@@ -58,7 +58,7 @@ test("nextStep: a task whose steps all succeed reaches its desired state", (t) =
     TaskState.SHUTDOWN,
     TaskState.REMOVE,
   );
-  holds(
+  await holds(
     t,
     fc.property(fc.constantFrom(...Object.values(TaskState)), desired, (state, desiredState) => {
       let task = makeTask({ desiredState, status: makeTaskStatus({ state }) });

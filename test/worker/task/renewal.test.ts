@@ -1,14 +1,14 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { renewalInMs, renewalRetryInMs } from "../../../src/worker/task/renewal.ts";
 import { holds } from "../../support/properties.ts";
 
 const HOUR_MS = 3_600_000;
 
-test("renewalInMs: renews between 50 and 80 % of the certificate's lifetime", (t) => {
+test("renewalInMs: renews between 50 and 80 % of the certificate's lifetime", async (t) => {
   const validity = { notBeforeMs: 1000, notAfterMs: 1000 + 100 * HOUR_MS };
   const chance = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-  holds(
+  await holds(
     t,
     fc.property(chance, (drawn) => {
       const inMs = renewalInMs(validity, 1000, drawn);

@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { interpolateAs } from "../../../../src/features/compose/core/interpolate.ts";
 import { holds } from "../../../support/properties.ts";
 
@@ -83,8 +83,8 @@ test("interpolate: reports unset variables that have no default", (t) => {
   });
 });
 
-test("interpolate: text with escaped dollar signs round-trips", (t) => {
-  holds(
+test("interpolate: text with escaped dollar signs round-trips", async (t) => {
+  await holds(
     t,
     fc.property(fc.string(), (text) => {
       const read = interpolateAs("stack", text.replaceAll("$", "$$$$"), lookup);
@@ -93,8 +93,8 @@ test("interpolate: text with escaped dollar signs round-trips", (t) => {
   );
 });
 
-test("interpolate: nested defaults expand to the innermost text", (t) => {
-  holds(
+test("interpolate: nested defaults expand to the innermost text", async (t) => {
+  await holds(
     t,
     fc.property(fc.stringMatching(/^[^${}]*$/), fc.nat(20), (text, depth) => {
       const nested = "${NONE:-".repeat(depth) + text + "}".repeat(depth);
@@ -104,9 +104,9 @@ test("interpolate: nested defaults expand to the innermost text", (t) => {
   );
 });
 
-test("interpolate: never throws or hangs on arbitrary input", (t) => {
+test("interpolate: never throws or hangs on arbitrary input", async (t) => {
   const piece = fc.constantFrom("$", "{", "}", ":", "-", "?", "+", "A", "NONE", " ");
-  holds(
+  await holds(
     t,
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       interpolateAs("stack", pieces.join(""), lookup);

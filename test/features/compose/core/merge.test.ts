@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { plainOf, valueOf } from "../../../../src/features/compose/core/located.ts";
 import { mergeAs } from "../../../../src/features/compose/core/merge.ts";
 import { load, yaml } from "./support.ts";
@@ -133,15 +133,15 @@ function mergedTrees(...trees: readonly unknown[]): unknown {
   );
 }
 
-test("mergeAs: is idempotent for maps and scalars", (t) => {
-  holds(
+test("mergeAs: is idempotent for maps and scalars", async (t) => {
+  await holds(
     t,
     fc.property(tree, (a) => t.deepEqual(mergedTrees(a, a), a)),
   );
 });
 
-test("mergeAs: merging with an empty file changes nothing", (t) => {
-  holds(
+test("mergeAs: merging with an empty file changes nothing", async (t) => {
+  await holds(
     t,
     fc.property(tree, (a) => {
       t.deepEqual(mergedTrees({}, a), a);
@@ -150,8 +150,8 @@ test("mergeAs: merging with an empty file changes nothing", (t) => {
   );
 });
 
-test("mergeAs: is associative", (t) => {
-  holds(
+test("mergeAs: is associative", async (t) => {
+  await holds(
     t,
     fc.property(tree, tree, tree, (a, b, c) =>
       t.deepEqual(mergedTrees(mergedTrees(a, b), c), mergedTrees(a, mergedTrees(b, c))),

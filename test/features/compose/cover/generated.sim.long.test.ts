@@ -1,5 +1,5 @@
 import test from "ava";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Mount_Type } from "../../../../src/model/generated/types.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../../src/model/task/directories.ts";
 import { IMAGES, plain } from "../../../manager/access/shared-cluster.ts";
@@ -61,7 +61,7 @@ const EXAMPLES = [
 ];
 
 for (const [at, services] of [
-  ...fc.sample(project, { seed, numRuns: 30 }),
+  ...(await fc.sample(project, { seed, numRuns: 30 })),
   ...EXAMPLES,
 ].entries()) {
   test.serial(
