@@ -31,7 +31,6 @@ import { readJson } from "./http/request-body.ts";
 import { clientErrorListener } from "./http/client-error.ts";
 import { largestField } from "./json/codec/largest-field.ts";
 import { Router } from "./http/router.ts";
-import { upgradeFilter } from "./http/upgrade-filter.ts";
 import { apiRoutes, isClusterPath, type ApiDeps, dependsOnRole } from "./routes.ts";
 import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
 import { listenersOf, type Listener } from "./access/listener.ts";
@@ -157,7 +156,9 @@ export class ApiServer {
     };
     const options = {
       maxHeaderSize: MAX_HEADER_BYTES,
-      ...upgradeFilter((request) => asksForTunnel(host, request) || this.#acceptsUpgrade(request)),
+      // Other offers become regular requests. This runs in the parser, and must not throw.
+      shouldUpgradeCallback: (request: IncomingMessage) =>
+        asksForTunnel(host, request) || this.#acceptsUpgrade(request),
     };
     let server: AnyServer;
     if (tokens) server = createTokenServer(tokens, options, listener, log);
@@ -186,7 +187,9 @@ export class ApiServer {
     const { socketGroup: group, inheritedSockets } = this.#deps;
     await listenOn(server, host, { log, secured, group, inheritedSockets });
     // For example, accept fails when file descriptors run out.
-    server.on("error", ({ message: reason }) => log.warn("API server", { address: host, reason }));
+    server.on("error", ({ message: reason }: Error) =>
+      log.warn("API server", { address: host, reason }),
+    );
     this.#servers.add(server);
     return server;
   }

@@ -118,8 +118,8 @@ async function serveApi(
   const access = { allowedHosts, socketGroup, inheritedSockets };
   const tokens = tokenAccess(daemon, context.clock, allowedHosts ?? []);
   const features = featureRoutes({ ...context, node: daemon, copies: daemon.copies });
-  let markStarted = (): void => undefined;
-  const started = new Promise<void>((resolve) => (markStarted = resolve));
+  const { promise: started, resolve: markStarted }: PromiseWithResolvers<void> =
+    Promise.withResolvers();
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
   // cluster.
   const api = await ApiServer.open(

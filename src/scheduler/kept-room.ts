@@ -1,5 +1,4 @@
 import { deepEqual } from "../base/object/deep-equal.ts";
-import { groupBy } from "../base/object/group-by.ts";
 import { TaskState, type Task } from "../model/generated/types.ts";
 import { displayName } from "../model/node/node-name.ts";
 import { admitsAll, checksOf } from "./fit.ts";
@@ -50,7 +49,7 @@ export class KeptRooms {
   against(task: Task): Readonly<Record<"all" | "firm", readonly KeptRoom[]>> {
     if (this.#rooms.length === 0 || !takesRoom(task)) return { all: [], firm: [] };
     // Two services that wait for the same room would block each other.
-    const rooms = [...groupBy(this.#rooms, ({ nodeId }) => nodeId).values()]
+    const rooms = [...Map.groupBy(this.#rooms, ({ nodeId }) => nodeId).values()]
       .filter((onNode) => !onNode.some(({ tasks }) => tasks[0]?.serviceId === task.serviceId))
       .flat();
     const firm = rooms.filter(({ isFirm }) => isFirm);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/object/group-by.ts";
 import { TaskState, type OverlayEndpoint, type Task } from "../../model/generated/types.ts";
 import type { NetworkMembers, NodeStatus } from "../node-control.ts";
 import type { Json } from "./networked-container.ts";
@@ -17,7 +16,7 @@ export function membersJson(
   const byId = new Map(services.map((each) => [each.serviceId, each]));
   // As in Docker, standalone containers are listed under the empty name.
   const served = endpoints.filter(({ serving }) => serving);
-  const groups = groupBy(served, ({ serviceId }) => byId.get(serviceId));
+  const groups = Map.groupBy(served, ({ serviceId }) => byId.get(serviceId));
   const entries = [...groups].map(([service, tasks], index): [string, Json] => [
     service?.name ?? "",
     {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/object/group-by.ts";
 import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
@@ -26,7 +25,7 @@ export function constraintSteps(
       const fix = constraintFix(view, service, living);
       return fix ? { service, ...fix } : [];
     });
-  return [...groupBy(fixes, ({ command }) => command)].map(([command, same]) => {
+  return [...Map.groupBy(fixes, ({ command }) => command)].map(([command, same]) => {
     const services = same.map(({ service }) => service);
     const names = listNames(services.map(({ spec }) => spec.annotations.name));
     const files = services.some((each) => leavesFiles(view, each))

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/object/group-by.ts";
 import type { Procedure } from "../../model/board/messages.ts";
 import type { Task } from "../../model/generated/types.ts";
 import { stepSentence } from "../../model/node/remedies.ts";
@@ -16,7 +15,7 @@ export function explainRecovery(
   tasks: readonly Task[],
   nowMs: number,
 ): readonly string[] {
-  const byNode = groupBy(tasks, (task) => awaitedNodeId(view, task));
+  const byNode = Map.groupBy(tasks, (task) => awaitedNodeId(view, task));
   const sentences = [...byNode]
     .flatMap(([nodeId, waiting]) => (nodeId === undefined ? [] : { nodeId, waiting }))
     .slice(0, MAX_NODES)

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/object/group-by.ts";
 import { listNames } from "../../base/text.ts";
 import { PROXY_NAME } from "../proxy/proxy-service.ts";
 import type { BoardService, Summary } from "./messages.ts";
@@ -12,9 +11,10 @@ export function projectsOf(
   const sorted = services
     .filter(({ name }) => name !== PROXY_NAME)
     .sort((left, right) => compareNames(left.name, right.name));
-  return [...groupBy(sorted, ({ project = "" }) => project)].sort(
-    ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
-  );
+  // The board's oldest browsers lack `Map.groupBy`.
+  return [...new Set(sorted.map(({ project = "" }) => project))]
+    .sort((left, right) => Number(left === "") - Number(right === "") || compareNames(left, right))
+    .map((name) => [name, sorted.filter(({ project = "" }) => project === name)]);
 }
 
 /** True if no task runs, other than after a stop or a successful end. */

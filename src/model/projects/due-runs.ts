@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/object/group-by.ts";
 import type { LostRun, ReleaseDependency } from "../generated/types.ts";
 
 /** Returns one entry for each job whose run is missing from a volume that it or its dependencies write. */
@@ -6,7 +5,7 @@ export function dueRuns(
   lost: readonly LostRun[],
   dependencies: readonly ReleaseDependency[],
 ): readonly LostRun[] {
-  return [...groupBy(lost, ({ job }) => job)].flatMap(([job, runs]) => {
+  return [...Map.groupBy(lost, ({ job }) => job)].flatMap(([job, runs]) => {
     const reached = new Set([job]);
     // The iteration also visits the keys that it adds.
     for (const key of reached)

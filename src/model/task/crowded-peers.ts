@@ -1,5 +1,4 @@
 import { Counter } from "../../base/object/counter.ts";
-import { groupBy } from "../../base/object/group-by.ts";
 import type { PeerKeys } from "./peers.ts";
 
 /** A running service of a project. */
@@ -23,12 +22,14 @@ export function crowdedPeers(all: readonly PlacedService[]): readonly CrowdedPee
     const storage = service.storage.filter((each) => writers.get(each) === 1);
     return storage.length > 0 ? { ...service, storage } : [];
   });
-  return [...groupBy(owners, ({ keys }) => keys.image).values()].flatMap(rolesOf).flatMap(crowdsOf);
+  return [...Map.groupBy(owners, ({ keys }) => keys.image).values()]
+    .flatMap(rolesOf)
+    .flatMap(crowdsOf);
 }
 
 /** Several numbered series of one image are different roles, which may share nodes with each other. */
 function rolesOf(peers: readonly PlacedService[]): readonly (readonly PlacedService[])[] {
-  const groups = [...groupBy(peers, ({ keys }) => keys.series).values()];
+  const groups = [...Map.groupBy(peers, ({ keys }) => keys.series).values()];
   const series = groups.filter(({ length }) => length > 1);
   return series.length > 1
     ? [...series, groups.filter(({ length }) => length === 1).flat()]
@@ -39,7 +40,7 @@ function crowdsOf(peers: readonly PlacedService[]): readonly CrowdedPeers[] {
   const placed = peers.flatMap((service) =>
     [...new Set(service.nodeIds)].map((nodeId) => ({ nodeId, service })),
   );
-  return [...groupBy(placed, ({ nodeId }) => nodeId)].flatMap(([nodeId, here]) =>
+  return [...Map.groupBy(placed, ({ nodeId }) => nodeId)].flatMap(([nodeId, here]) =>
     here.length > 1 ? { nodeId, services: here.map(({ service }) => service) } : [],
   );
 }

@@ -11,7 +11,6 @@ import { withExpandedSources } from "./task-templates.ts";
 import { directoriesOf, hostPathOf, isInside } from "./directories.ts";
 import { isNamedVolume } from "./mount-kind.ts";
 import { memoize } from "../../base/object/memoize.ts";
-import { groupBy } from "../../base/object/group-by.ts";
 import { wantsPool } from "./history.ts";
 
 export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
@@ -56,7 +55,7 @@ export function namedVolumesOf(task: Task): readonly NamedVolume[] {
 
 /** Indexes a task's volumes by name, so that placement finds each without a scan. */
 export const volumesByName = memoize((task: Task) =>
-  groupBy(namedVolumesOf(task), ({ name }) => name),
+  Map.groupBy(namedVolumesOf(task), ({ name }) => name),
 );
 
 const expandedVolumesOf = memoize((task: Task): readonly NamedVolume[] => {

@@ -1,6 +1,5 @@
 // No post has a task's output, which may contain secrets.
 
-import { groupBy } from "../../base/object/group-by.ts";
 import { listNames, shortened } from "../../base/text.ts";
 import type { BoardSite, Problem } from "../../model/board/messages.ts";
 import { adviceLines } from "../../model/board/problem-text.ts";
@@ -71,7 +70,7 @@ function sitesTitle(names: readonly string[], sites: readonly BoardSite[]): stri
     if (["failing", "starting", "stopped", "removed"].includes(state)) return state;
     return state === "working" ? "working again" : "running again";
   };
-  return [...groupBy(names, stateOf)]
+  return [...Map.groupBy(names, stateOf)]
     .map(([state, alike]) => `${listNames(alike)} ${alike.length > 1 ? "are" : "is"} ${state}`)
     .join(", and ");
 }

@@ -123,8 +123,8 @@ export class EncryptedStorage implements Storage {
   /** Re-encrypts a few values while writes are blocked. Returns the key to continue from. */
   async #reencryptStep(from: string, keyId: number): Promise<string | undefined> {
     this.#checkOpen();
-    let end = (): void => undefined;
-    this.#step = new Promise((resolve) => (end = resolve));
+    const { promise, resolve: end }: PromiseWithResolvers<void> = Promise.withResolvers();
+    this.#step = promise;
     try {
       // A failed write is reported to its own caller, and makes all later writes fail.
       await Promise.allSettled(this.#writes);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../src/base/object/group-by.ts";
 import {
   SITES,
   VOLUMES,
@@ -78,7 +77,7 @@ export function excessFailures(
   const failed = visits.filter((visit) => !isServed(visit));
   if (failures === undefined) return failed;
   if (failures === "as without waiting")
-    return [...groupBy(failed, ({ site }) => site)].flatMap(([site, own]) =>
+    return [...Map.groupBy(failed, ({ site }) => site)].flatMap(([site, own]) =>
       own.slice(countWhileAway(visits.filter((visit) => visit.site === site))),
     );
   const early = absences.map(({ startMs }) => ({ startMs, endMs: startMs + EARLY_MS }));
@@ -170,7 +169,7 @@ export function lostHosts({ allowance, absences, startMs, endMs }: Evidence): re
 
 /** Returns the spans in which all pages of a site failed through one host, or all its orders. */
 function partialOutages(visits: readonly Visit[]): readonly Span[] {
-  const lanes = groupBy(visits, ({ site, host, isOrder }) => [site, host, isOrder].join());
+  const lanes = Map.groupBy(visits, ({ site, host, isOrder }) => [site, host, isOrder].join());
   return [...lanes.values()].flatMap((lane) => {
     let first: Visit | undefined;
     return lane.flatMap((visit) => {

@@ -52,7 +52,7 @@ export class ContainerServer {
     this.#server = createServer((request, response) => void this.#serve(request, response));
     this.#server.requestTimeout = 0;
     this.#server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      // On Node.js 26, this may be a wrapper of the passage's socket. "close" follows an error.
+      // This may be a wrapper of the passage's socket. "close" follows an error.
       socket.on("error", () => undefined);
       void this.#upgrade(request, socket, head);
     });

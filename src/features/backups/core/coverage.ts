@@ -18,7 +18,6 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isReplacedName } from "../../../model/task/replaced-name.ts";
 import { mountsWith } from "../../../model/task/mount-policies.ts";
 import { shortened } from "../../../base/text.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 
 /** A volume or directory with a repository of its own. */
 export interface Target {
@@ -105,7 +104,7 @@ function unreadImage({ spec: { annotations } }: Service): readonly Omission[] {
 }
 
 function inTurns(omitted: readonly Omission[]): Coverage["omissions"] {
-  const ranked = [...groupBy(omitted, ({ stack }) => stack).values()]
+  const ranked = [...Map.groupBy(omitted, ({ stack }) => stack).values()]
     .flatMap((own) => own.map((each, rank) => ({ ...each, rank })))
     .sort((a, b) => a.rank - b.rank);
   return new Map(

@@ -1,5 +1,4 @@
 import { messageOf } from "../../../base/errors.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { textBefore } from "../../../base/text.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
@@ -48,7 +47,7 @@ export async function openPorts(open: OpenShell, { openings }: AddPlan): Promise
   for (const { name, login, firewall, rules } of openings) {
     const shell = open(name, login);
     shell.say(`Opening the cluster's ports in ${firewall}`);
-    for (const [from, own] of groupBy(rules, (rule) => rule.from))
+    for (const [from, own] of Map.groupBy(rules, (rule) => rule.from))
       await shell.run(firewall, openingScript(firewall, from, own));
   }
 }

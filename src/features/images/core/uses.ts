@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { keptServices } from "../../../manager/volumes/core/image-users.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
@@ -33,7 +32,7 @@ export function imageUses(view: VolumeView): ReadonlyMap<string, ImageUse> {
   const uses = new Map<string, ImageUse>();
   for (const service of keptServices(view)) {
     const started = view.tasks.ofService(service.id).filter(hasStarted);
-    const bySource = groupBy(started, ({ spec }) => spec.container?.image ?? "");
+    const bySource = Map.groupBy(started, ({ spec }) => spec.container?.image ?? "");
     const running = [...bySource].flatMap(([source, tasks]) =>
       tasks.some(isRunning) ? source : [],
     );

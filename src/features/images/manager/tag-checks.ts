@@ -1,6 +1,5 @@
 import { messageOf } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import {
   TAG_CHECKS,
   TAG_CHECK_TIMES,
@@ -75,7 +74,7 @@ export async function runTagChecks(deps: TagCheckDeps, signal: AbortSignal): Pro
     if (signal.aborted) return;
     const services = store.view((tx) => servicesToCheck(tx.clusters.all()[0], tx.services.all()));
     if (isCheckDue(store.view(tagCheckTimes), services, clock.wallMs()))
-      await checkAll(deps, groupBy(services, checkKeyOf), signal);
+      await checkAll(deps, Map.groupBy(services, checkKeyOf), signal);
   }
 }
 

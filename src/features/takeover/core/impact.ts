@@ -1,5 +1,4 @@
 import { Counter } from "../../../base/object/counter.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { isJobTask } from "../../../manager/orchestrator/mode.ts";
 import {
   findReplicaToMove,
@@ -51,8 +50,8 @@ export function workloadsOf(facts: ClusterFacts): (node: Node) => Workload {
   const current = facts.tasks.filter(
     (task) => isCurrent(task) && (isLive(task) || isWaitingSuccessor(task)),
   );
-  const byNode = groupBy(current, ({ nodeId }) => nodeId);
-  const byService = groupBy(current, ({ serviceId }) => serviceId);
+  const byNode = Map.groupBy(current, ({ nodeId }) => nodeId);
+  const byService = Map.groupBy(current, ({ serviceId }) => serviceId);
   const servicesById = new Map(facts.services.map((service) => [service.id, service]));
   const nodesById = new Map(facts.nodes.map((node) => [node.id, node]));
   const nodes = { get: (id: string) => nodesById.get(id), all: () => facts.nodes };

@@ -8,7 +8,6 @@ import type { VolumeSummary } from "../../../model/generated/types.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { isStandbyMode, poolModeOf } from "../../../model/task/pool-mode.ts";
 import { homeOf, listVolumes } from "./volume-client.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
@@ -160,7 +159,7 @@ class Display {
   show(volumes: readonly VolumeSummary[]): void {
     const { stdout, clock } = this.#context;
     const copies = [];
-    const byStep = groupBy(volumes, (each) =>
+    const byStep = Map.groupBy(volumes, (each) =>
       JSON.stringify([homeOf(each)?.nodeId, each.standby?.nodeId, each.standby?.progress]),
     );
     for (const group of byStep.values()) {

@@ -1,6 +1,5 @@
 // The first sentences of the board and of `status`: what visitors get, and what Skein does about it.
 
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
 import { NOT_CHECKED, siteStateText, AWAY } from "../../../model/board/site-state.ts";
@@ -50,7 +49,7 @@ export function leadOf(
   const errors = verdicts
     .filter(({ name }) => !broken.has(name))
     .flatMap((each) => errorProblems(situation, each));
-  const all = groupBy([...errors, ...problems], (each) => concernsPreview(situation, each));
+  const all = Map.groupBy([...errors, ...problems], (each) => concernsPreview(situation, each));
   const notices = (all.get(true) ?? []).map((each) => ({ ...each, isPreview: true }));
   const marked = (all.get(false) ?? []).map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import type { Consequence, Problem } from "../../../model/board/messages.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { awaitedNodeId } from "../../recovery/awaited-node.ts";
@@ -18,7 +17,7 @@ export function joinByCause(
   const byKey = new Map(findings.map((each) => [each.key, each]));
   const causeOf = ({ key, causeId, nodeIds: [nodeId] = [] }: Finding): string | undefined =>
     causeId ?? (nodeId !== undefined && keysOf(nodeId).includes(key) ? nodeId : undefined);
-  return [...groupBy(findings, (each) => causeOf(each) ?? each)].flatMap(([cause, group]) => {
+  return [...Map.groupBy(findings, (each) => causeOf(each) ?? each)].flatMap(([cause, group]) => {
     if (typeof cause !== "string") return withoutCause(cause);
     const own = keysOf(cause).flatMap((key) => byKey.get(key) ?? []);
     const problem = own[0] ?? removedProblem(situation, cause);
@@ -62,7 +61,7 @@ function withConsequences(
   findings: readonly Finding[],
 ): Problem {
   const { tx, facts, nowMs } = situation;
-  const consequences = [...groupBy(findings, ({ key }) => key).values()].flatMap(([first]) =>
+  const consequences = [...Map.groupBy(findings, ({ key }) => key).values()].flatMap(([first]) =>
     first ? consequenceOf(first) : [],
   );
   const tasks = waitingTasks(situation, nodeId, consequences);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import type { LostRun, Release } from "../../../model/generated/types.ts";
 import { dueRuns } from "../../../model/projects/due-runs.ts";
 import { timestampMs, pointTimeText } from "../../../model/time.ts";
@@ -9,7 +8,7 @@ import { stackNameOf } from "../outages/maintenance.ts";
 /** Reports code that runs on data from before its migration. */
 export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
   const view = facts.volumes(tx);
-  return [...groupBy(tx.services.all(), stackNameOf)].flatMap(([project, services]) => {
+  return [...Map.groupBy(tx.services.all(), stackNameOf)].flatMap(([project, services]) => {
     const releases = view.projectOf?.(project)?.releases;
     const [member] = services;
     if (!releases || !member) return [];

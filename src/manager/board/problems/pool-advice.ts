@@ -1,6 +1,5 @@
 // Pools are files beside the engine's volumes, so "docker system df" does not show them.
 
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { bytesText } from "../../../model/board/text.ts";
 import type { Disk } from "../../../model/generated/types.ts";
@@ -62,7 +61,9 @@ function poolText({ id, bytes, names: [first, ...others], isHome }: Pool): strin
 }
 
 function previewRemedy(situation: Situation, pools: readonly Pool[]): Remedy | undefined {
-  const previews = [...groupBy(pools, ({ names }) => previewOfVolume(situation, names[0] ?? ""))]
+  const previews = [
+    ...Map.groupBy(pools, ({ names }) => previewOfVolume(situation, names[0] ?? "")),
+  ]
     .flatMap(([stack, own]) => (stack === undefined ? [] : { stack, bytes: totalOf(own) }))
     .sort((left, right) => right.bytes - left.bytes);
   const [largest] = previews;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import type { Problem } from "../../../model/board/messages.ts";
 import { capitalized } from "../../../model/board/text.ts";
@@ -121,7 +120,7 @@ export function failoverNotices({ tx, facts, nowMs }: Situation): readonly Findi
       .map((failover) => ({ name, failover, target: failover === last ? ` to ${hostname}` : "" })),
   );
   return [
-    ...groupBy(homes, ({ failover }) => `${failover.nodeId} ${failover.atMs}`).values(),
+    ...Map.groupBy(homes, ({ failover }) => `${failover.nodeId} ${failover.atMs}`).values(),
   ].flatMap((group) => {
     const [first] = group;
     if (!first) return [];

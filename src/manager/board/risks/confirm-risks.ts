@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { failsOverAlone } from "../../../model/node/leases.ts";
 import { confirmGaps, holdsReplies } from "../../../model/task/confirm-gaps.ts";
@@ -8,7 +7,7 @@ import type { FoundRisk, RiskView } from "./risk-view.ts";
 
 /** Reports each project whose `confirm` covers none of its writes, or not all of them. */
 export function confirmRisks({ tx }: RiskView): readonly FoundRisk[] {
-  return [...groupBy(tx.services.all(), subjectOf)].flatMap(([name, services]): FoundRisk[] => {
+  return [...Map.groupBy(tx.services.all(), subjectOf)].flatMap(([name, services]): FoundRisk[] => {
     const confirming = services.filter(({ spec }) => holdsReplies(spec.annotations.labels));
     if (confirming.length === 0) return [];
     const specs = services.map(({ spec }) => spec);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -45,7 +44,7 @@ export function historyRisks({ tx }: RiskView, fates: readonly Fate[]): readonly
 /** Groups the tasks that are bound to their data by the service that owns it. */
 function dataGroups(fates: readonly Fate[]): readonly (readonly Fate[])[] {
   const bound = fates.filter(({ obstacles }) => obstacles.includes("data"));
-  return [...groupBy(bound, (fate) => ownerOf(bound, fate).service.id).values()];
+  return [...Map.groupBy(bound, (fate) => ownerOf(bound, fate).service.id).values()];
 }
 
 /** Returns a host path of the owner that `skein up` would not move into a pool. */
@@ -152,7 +151,7 @@ function blockedRisk(
 }
 
 export function homelessRisks({ volumes }: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
-  return [...groupBy(fates, ({ service }) => service)].flatMap(([service, own]) => {
+  return [...Map.groupBy(fates, ({ service }) => service)].flatMap(([service, own]) => {
     const names = [...new Set(own.flatMap((fate) => homelessFiles(volumes, fate)))];
     if (names.length === 0) return [];
     const name = serviceName(service);

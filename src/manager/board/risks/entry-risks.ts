@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
@@ -50,7 +49,7 @@ export function entryRisks(view: RiskView, stuckJobs: readonly Fate[] = []): rea
   if (!hasVisitors(view)) return [];
   if (view.entry.jobs.length > 0)
     return [
-      ...[...groupBy(stuckJobs, ({ service }) => service.id).values()].flatMap(
+      ...[...Map.groupBy(stuckJobs, ({ service }) => service.id).values()].flatMap(
         (own) => stuckJobRisk(view, own) ?? [],
       ),
       ...plainDnsRisks(view),

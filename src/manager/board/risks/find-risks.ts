@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { compareNames, spelled } from "../../../model/board/text.ts";
 import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
@@ -52,7 +51,7 @@ export function findRisks(
 }
 
 function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
-  const byService = groupBy(fates, ({ service }) => service);
+  const byService = Map.groupBy(fates, ({ service }) => service);
   return [
     ...peerRisks(view, byService),
     // A standby needs a second node that satisfies the constraints.

@@ -14,7 +14,6 @@ import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { Counter } from "../../../base/object/counter.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { isReadyFor } from "../../../scheduler/filters.ts";
 import { Scheduler } from "../../../scheduler/scheduler.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
@@ -113,7 +112,7 @@ export class Forecast {
     this.#scheduler.keepRoom(keptRooms(failed.view));
     const outcome = newOutcome();
     // The earlier replacements get the free room.
-    const waves = [...groupBy(movable, ({ placedMs }) => placedMs)];
+    const waves = [...Map.groupBy(movable, ({ placedMs }) => placedMs)];
     for (const [, wave] of waves.sort(([left], [right]) => left - right))
       this.#place(
         failed,

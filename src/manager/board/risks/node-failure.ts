@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import type { DataLoss, NodeFailure, ServiceLoss } from "../../../model/board/risks.ts";
 import { compareNames, counted, figure } from "../../../model/board/text.ts";
@@ -39,8 +38,8 @@ export function nodeFailure(
   const isManager = view.managers.some((each) => each.nodeId === node.id && each.isReachable);
   const keepsQuorum = !isManager || spareManagers(view.managers) > 0;
   const stopped = keepsQuorum ? [] : forecast.leased.filter(({ nodeId }) => nodeId !== node.id);
-  const own = groupBy(fates, ({ service }) => service.id);
-  const others = groupBy(stopped, ({ serviceId }) => serviceId);
+  const own = Map.groupBy(fates, ({ service }) => service.id);
+  const others = Map.groupBy(stopped, ({ serviceId }) => serviceId);
   const services = [...new Set([...own.keys(), ...others.keys()])]
     .flatMap((id) => view.tx.services.get(id) ?? [])
     .flatMap((service) => {
@@ -103,7 +102,7 @@ function imageNotes(
   failedId: string,
   replaced: readonly Fate[],
 ): readonly string[] {
-  return [...groupBy(replaced, ({ service }) => service)]
+  return [...Map.groupBy(replaced, ({ service }) => service)]
     .flatMap(([service, own]) => {
       const obstacle = own
         .map(({ target }) => target && keepingObstacle(kept, service, target, failedId))

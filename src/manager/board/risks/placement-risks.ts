@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { capitalized, counted } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
@@ -86,7 +85,7 @@ function secondReplica(service: Service): ReturnType<typeof changeOf> {
 
 export function roomRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
   const unplaced = fates.filter(({ obstacles }) => obstacles.includes("room"));
-  const byNode = [...groupBy(unplaced, ({ task }) => nodeName(view.tx, task.nodeId))];
+  const byNode = [...Map.groupBy(unplaced, ({ task }) => nodeName(view.tx, task.nodeId))];
   const [[host, worst] = []] = byNode.toSorted(([, left], [, right]) => right.length - left.length);
   if (host === undefined || !worst?.[0]) return [];
   const names = listNames([...new Set(worst.map(({ service }) => serviceName(service)))].sort());

@@ -1,7 +1,6 @@
 // Settings that make planned work harmless. They never count as open: an upgrade must not fail a
 // pipeline, and the managers cannot see an image's health check or how fast a database stops.
 
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { compareNames } from "../../../model/board/text.ts";
 import type { Node, Service } from "../../../model/generated/types.ts";
@@ -75,7 +74,7 @@ function restartAdvice(all: readonly Node[]): readonly FoundRisk[] {
 }
 
 function rebootAdvice(all: readonly Node[]): readonly FoundRisk[] {
-  const byTime = groupBy(
+  const byTime = Map.groupBy(
     all,
     (node) => LABELS.rebootTime.read(node.description?.engine?.labels) ?? "",
   );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import type { Symptom } from "../../../model/node/symptoms.ts";
 
 export interface PathReports {
@@ -57,7 +56,7 @@ export function findOddHost(input: PathReports): OddHost | undefined {
 
 function symptomsOf(nodeId: string, complaints: readonly Complaint[]): readonly Symptom[] {
   const own = complaints.filter(({ from, to }) => from === nodeId || to === nodeId);
-  return [...groupBy(own, ({ symptom }) => `${symptom.kind} ${symptom.subject}`)]
+  return [...Map.groupBy(own, ({ symptom }) => `${symptom.kind} ${symptom.subject}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, alike]) => {
       const peerIds = [...new Set(alike.map(({ from, to }) => (from === nodeId ? to : from)))];

@@ -1,5 +1,4 @@
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { shortened } from "../../../base/text.ts";
 import { makeIncident, type Incident } from "../../../model/generated/types.ts";
 import { EVENTS_KEPT_MS } from "./retention.ts";
@@ -86,9 +85,9 @@ export class IncidentBook {
   #trim(nowMs: number): void {
     for (const { id } of this.filter(({ endMs }) => endMs > 0 && nowMs - endMs > EVENTS_KEPT_MS))
       this.remove(id);
-    for (const alike of groupBy([...this.#incidents.values()], ({ kind }) => kind).values()) {
+    for (const alike of Map.groupBy([...this.#incidents.values()], ({ kind }) => kind).values()) {
       // The subject with the most incidents loses its oldest.
-      const ranked = [...groupBy(alike, ({ subjectId }) => subjectId).values()]
+      const ranked = [...Map.groupBy(alike, ({ subjectId }) => subjectId).values()]
         .flatMap((own) => own.map((each, at) => ({ each, rank: each.endMs && own.length - at })))
         .sort((a, b) => a.rank - b.rank || b.each.startMs - a.each.startMs);
       for (const { each } of ranked.slice(MAX_INCIDENTS)) this.remove(each.id);

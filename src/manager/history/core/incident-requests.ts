@@ -2,7 +2,6 @@ import { addRequests } from "../../../model/board/traffic.ts";
 import type { SiteTraffic, Visits } from "../../../model/generated/types.ts";
 import type { IncidentBook } from "./incident-book.ts";
 import { reaches } from "./review.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 
 /** The error of an incident's estimated start and end, and of the nodes' clocks. */
 const MARGIN_MS = 10_000;
@@ -28,9 +27,9 @@ export class RequestCounts {
     const pending = this.#pending;
     this.#pending = [];
     let hasChanged = false;
-    for (const [site, own] of groupBy(pending, (each) => each.site)) {
+    for (const [site, own] of Map.groupBy(pending, (each) => each.site)) {
       const incidents = book.filter(({ sites }) => sites.includes(site));
-      const byIncident = groupBy(own, ({ atMs, longestWaitMs }) => {
+      const byIncident = Map.groupBy(own, ({ atMs, longestWaitMs }) => {
         // A request is counted at its end, which may follow the incident's.
         const overlapping = incidents.filter(
           (each) =>

@@ -1,5 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
-
 const MIB = 1 << 20;
 const DAY_MS = 86_400_000;
 
@@ -50,7 +48,7 @@ function excess<T extends SizedFile>(
   let total = files.reduce((sum, file) => sum + costOf(file), 0);
   if (total <= Math.min(limit, folderLimit)) return [];
   // A file's depth is its folder's cost while that file is the oldest.
-  const ranked = [...groupBy(files, ({ folder }) => folder).values()].flatMap((own) => {
+  const ranked = [...Map.groupBy(files, ({ folder }) => folder).values()].flatMap((own) => {
     let depth = 0;
     return own.toReversed().map((file) => ({ file, depth: (depth += costOf(file)) }));
   });

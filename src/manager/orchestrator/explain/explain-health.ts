@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Task } from "../../../model/generated/types.ts";
@@ -12,7 +11,7 @@ export function explainHealth(view: ClusterView, tasks: readonly Task[]): readon
   const troubled = tasks.filter(
     (task) => troubleOf(task) !== undefined && serves(view.nodes.get(task.nodeId)),
   );
-  return [...groupBy(troubled, outlookOf)].map(([outlook, group]) => {
+  return [...Map.groupBy(troubled, outlookOf)].map(([outlook, group]) => {
     const names = group.map((task) => `${slotName(view, task)} on ${nodeName(view, task.nodeId)}`);
     const isSilent = group.some((task) => troubleOf(task) === "silent");
     const subject = isSilent ? "Requests get no answer from" : "The health check fails in";

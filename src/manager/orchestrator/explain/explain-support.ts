@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import type { Node, Task } from "../../../model/generated/types.ts";
 import { missingForOptions } from "../../../model/node/container-support.ts";
@@ -20,7 +19,7 @@ export function explainSupport(view: ClusterView, tasks: readonly Task[]): reado
   const missingOn = (node: Node): string | undefined =>
     features.find((each) => !hasFeature(node, each))?.title ?? missingOption?.(node);
   const described = view.nodes.all().filter(({ description }) => description?.engine);
-  return [...groupBy(described, missingOn)].flatMap(([missing, nodes]) => {
+  return [...Map.groupBy(described, missingOn)].flatMap(([missing, nodes]) => {
     if (missing === undefined) return [];
     return `Nodes without ${missing}: ${listNames(nodes.map(displayName).sort(), MAX_LISTED_NODES)}.`;
   });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import type { ContainerSpec, ReleaseDependency, Service } from "../../../model/generated/types.ts";
 import { STACK_LABEL, serviceKeyOf, serviceNameOf } from "../../../model/labels/stack-labels.ts";
@@ -34,7 +33,7 @@ export function dependenciesOf(
 ): readonly Service[] {
   const stack = service.spec.annotations.labels[STACK_LABEL];
   if (stack === undefined || !isOfProject(service.spec.annotations)) return [];
-  const edges = groupBy(declared, (each) => each.service);
+  const edges = Map.groupBy(declared, (each) => each.service);
   const directOf = memoize(({ spec: { annotations, task } }: Service): readonly Service[] => {
     const own = edges.get(serviceKeyOf(stack, annotations.name, annotations.labels)) ?? [];
     const optional = new Set(own.flatMap(({ on, required }) => (required ? [] : on)));
@@ -44,7 +43,7 @@ export function dependenciesOf(
       .filter(({ spec }) => spec.annotations.labels[STACK_LABEL] === stack);
   });
   const needed = reachable(service, directOf);
-  const users = groupBy(
+  const users = Map.groupBy(
     [...needed.values()].flatMap((from) => directOf(from).map((to) => ({ from, to }))),
     ({ to }) => to.id,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import { compareNames } from "../../../model/board/text.ts";
 import type { ReleaseDependency, Service, SiteCheck } from "../../../model/generated/types.ts";
@@ -60,7 +59,7 @@ export function judgeSites<View extends SitesView>(
 ): readonly SiteVerdict[] {
   const proxy = findProxy(tx.services);
   const outagesOf = memoize((service: Service) => [outageOf(tx, service) ?? []].flat());
-  const projects = groupBy(
+  const projects = Map.groupBy(
     tx.services.all().filter((each) => isOfProject(each.spec.annotations) && !isJob(each)),
     ({ spec }) => spec.annotations.labels[STACK_LABEL],
   );

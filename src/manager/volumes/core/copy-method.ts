@@ -11,7 +11,6 @@ import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { isNamedVolume } from "../../../model/task/mount-kind.ts";
 import type { VolumeUse } from "./copies.ts";
 import { memoize } from "../../../base/object/memoize.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 
 const STRONGEST_FIRST = ["pause", "live", "off"] as const;
 
@@ -87,7 +86,7 @@ function commandOf({
 }
 
 const dataMountsByName = memoize((service: Service) =>
-  groupBy(dataMountsOf(service), ({ name }) => name),
+  Map.groupBy(dataMountsOf(service), ({ name }) => name),
 );
 
 function dataMountsOf(service: Service): readonly DataMount[] {

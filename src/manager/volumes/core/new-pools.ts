@@ -1,6 +1,5 @@
 // Chooses the node and the pool for a project's new volumes. Both are preferences: no task waits for them.
 
-import { groupBy } from "../../../base/object/group-by.ts";
 import { parseConstraints } from "../../../model/constraint.ts";
 import {
   makeAnnotations,
@@ -87,7 +86,7 @@ export function sharedPoolOn(
  * of pools. It reads only the store and has no ties, so that tasks of one scheduling round choose the same node.
  */
 export function preferredNodeIds(view: VolumeView, request: PoolRequest): readonly string[] {
-  const sites = groupBy(sitesOf(view), ({ nodeId }) => nodeId);
+  const sites = Map.groupBy(sitesOf(view), ({ nodeId }) => nodeId);
   const tasks = replicasOf(
     [...request.own, ...request.others].sort((left, right) => (left.id < right.id ? -1 : 1)),
   );
@@ -200,7 +199,10 @@ function sitesOf(view: VolumeView): readonly Site[] {
     return poolId !== "" || services.some(modeOf) ? { name, nodeId, poolId, services } : [];
   });
   return [
-    ...groupBy(volumes, ({ nodeId, poolId, name }) => `${nodeId} ${poolId || `/${name}`}`).values(),
+    ...Map.groupBy(
+      volumes,
+      ({ nodeId, poolId, name }) => `${nodeId} ${poolId || `/${name}`}`,
+    ).values(),
   ].map((all) => ({
     nodeId: all[0]?.nodeId ?? "",
     poolId: all[0]?.poolId ?? "",

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, Task } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -43,7 +42,7 @@ export function targetsOf(
   const nodes = node
     ? [node]
     : among.filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
-  const rankings = [...groupBy(request.tasks, ({ serviceId }) => serviceId)].flatMap(
+  const rankings = [...Map.groupBy(request.tasks, ({ serviceId }) => serviceId)].flatMap(
     ([id, [task]]) => {
       const service = view.services.get(id);
       const peerHomes = service && (() => peerHomesOf(view, service));

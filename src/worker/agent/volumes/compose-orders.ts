@@ -1,7 +1,6 @@
 // The node's part of an adoption from Docker Compose, and of a hand-back.
 
 import { OperationalError } from "../../../base/errors.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import {
   makeVolumeFacts,
   type AdoptedContainer,
@@ -83,7 +82,7 @@ async function start({ compose, project, adoption, signal }: AdoptionCall): Prom
 
 function inStopOrder({ containers }: ComposeAdoption): readonly (readonly AdoptedContainer[])[] {
   const ranked = containers.toSorted((left, right) => left.stopRank - right.stopRank);
-  return [...groupBy(ranked, ({ stopRank }) => stopRank).values()];
+  return [...Map.groupBy(ranked, ({ stopRank }) => stopRank).values()];
 }
 
 /** Like `Promise.all`, but leaves no request in flight. */

@@ -1,5 +1,4 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
-import { groupBy } from "../../../base/object/group-by.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
@@ -162,7 +161,7 @@ export class LinkSync {
       // After a failure, each network lists its own entries, and reports the error.
       const listAll = () => this.#deps.kernel.entries(undefined, signal).catch(() => undefined);
       const all = isResync && due.length > 1 ? await listAll() : undefined;
-      const byDevice = all && groupBy(all, ({ device }) => device);
+      const byDevice = all && Map.groupBy(all, ({ device }) => device);
       for (const plan of due) {
         const state = { ...host, entries: byDevice && (byDevice.get(plan.tunnel) ?? []) };
         await this.#syncNetwork(plan, state, pending.networks.has(plan.id), signal);

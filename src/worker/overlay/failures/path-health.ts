@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import type { Symptom } from "../../../model/node/symptoms.ts";
 import type { PathSample } from "./path-sample.ts";
 import { PathState, type PathProbe } from "./path-state.ts";
@@ -89,7 +88,7 @@ export class PathHealth {
         ? { kind: fault, subject: `UDP ${path.port}`, nodeId: path.nodeId }
         : [],
     );
-    return [...groupBy(faults, ({ kind, subject }) => `${kind} ${subject}`)]
+    return [...Map.groupBy(faults, ({ kind, subject }) => `${kind} ${subject}`)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([, alike]) => {
         const peerIds = alike.map(({ nodeId }) => nodeId).sort();

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/object/group-by.ts";
 import type { OverlayChange, OverlayEndpoint } from "../../../model/generated/types.ts";
 import { bareAddress, preferIpv4 } from "../addresses.ts";
 import type { NetworkPlan } from "../network-plan.ts";
@@ -37,7 +36,7 @@ export function pathKey({ nodeId, port }: Path): string {
 
 /** Lists at most two paths per peer, starting after `localId`, so that nodes probe different peers. */
 export function mergePaths(all: readonly Path[], localId: string): readonly Path[] {
-  const paths = [...groupBy(all, pathKey)]
+  const paths = [...Map.groupBy(all, pathKey)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, alike]) => merged(alike));
   return [
@@ -51,7 +50,7 @@ export function mainAddress(addresses: readonly string[]): string {
 }
 
 export function pathsOn({ plan, mtu, peers, endpoints }: PathNetwork): readonly Path[] {
-  const byNode = groupBy(endpoints.filter(mayServe), ({ nodeId }) => nodeId);
+  const byNode = Map.groupBy(endpoints.filter(mayServe), ({ nodeId }) => nodeId);
   // Docker Engines have no key, and no encrypted traffic with this node.
   const reachable = peers.filter(({ publicKey }) => !plan.encryption || publicKey !== "");
   return reachable.map(({ nodeId, gateways, isDown, isTrusted }) => {

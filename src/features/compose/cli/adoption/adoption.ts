@@ -35,7 +35,6 @@ import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
 import { readDevices } from "./other-projects.ts";
 import { checkWrittenFiles } from "./written-files.ts";
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
 /** A container's writable layer up to this size gets no warning: it holds only PID files and the like. */
@@ -66,7 +65,7 @@ export async function planAdoption(
   const lines = data.carried.map(
     ({ place, target }) => `${place} carries over to volume ${target}. The original stays.`,
   );
-  for (const [key, own] of groupBy(containers.filter(isRunning), keyOf))
+  for (const [key, own] of Map.groupBy(containers.filter(isRunning), keyOf))
     if (own.length > (services.get(key)?.deploy?.replicas ?? 1) && services.has(key))
       lines.push(
         `WARNING: ${key} gets fewer replicas. To keep them, add --scale ${key}=${own.length}`,

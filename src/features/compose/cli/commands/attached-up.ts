@@ -102,8 +102,7 @@ class AttachedUp {
     const { controller, release } = childController(this.#context.interrupt);
     const { exitCodeFrom: source } = this.#flags;
     const { services } = this.#project.model;
-    let begin: (watch: ExitWatch) => void = () => undefined;
-    const begun = new Promise<ExitWatch>((resolve) => (begin = resolve));
+    const { promise: begun, resolve: begin } = Promise.withResolvers<ExitWatch>();
     const context = { ...withProgress(this.#context, this.#flags), interrupt: controller.signal };
     const repeated = source !== undefined && runsAsJob(services, source) ? [source] : [];
     const options = { ...this.#options, isRelease: false, repeated };

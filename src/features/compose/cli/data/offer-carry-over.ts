@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { TaskSpec } from "../../../../model/generated/types.ts";
@@ -71,7 +70,7 @@ export async function offerCarryOver(
   const copies: CarryOver["copies"][number][] = [];
   const pairOf = ({ from, to }: PlannedCopy): string =>
     [from, to].map((each) => each && sourceText(each)).join("\0");
-  for (const group of groupBy(planned, pairOf).values()) {
+  for (const group of Map.groupBy(planned, pairOf).values()) {
     const heads = group.map((each) => `${changeText(each)}.`);
     // A question comes later, and must follow its subject.
     if (!asks) writeLines(context.stderr, heads.splice(0));

@@ -1,5 +1,4 @@
 import { OperationalError } from "../../../../base/errors.ts";
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
@@ -209,8 +208,8 @@ function reportOmissions(
     refuse(
       `services.${required.key}: its data cannot have a standby or history, because ${required.reason}\nNothing was changed. To deploy it without one, set its x-skein to { standby: off }`,
     );
-  for (const [reason, group] of groupBy(omissions, (each) => each.reason)) {
-    for (const [key, own] of groupBy(group, (each) => each.key)) {
+  for (const [reason, group] of Map.groupBy(omissions, (each) => each.reason)) {
+    for (const [key, own] of Map.groupBy(group, (each) => each.key)) {
       const line = `${key}: no standby or history of ${[...new Set(own.map(({ place }) => place))].join(", ")}, because ${reason}`;
       stderr.write(`${own[0]?.isObstacle ? "WARNING: " : ""}${escapeForTerminal(stderr, line)}\n`);
     }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
@@ -57,7 +56,7 @@ export function effectLine({ cost, text }: Effect): string {
 /** An old branch, or a forgotten file, ends a protection as a deliberate change does. */
 export function protectionEffects(changes: readonly LabelChange[]): readonly Effect[] {
   const losses = changes.flatMap((change) => lossesOf(change).map((loss) => ({ ...change, loss })));
-  return [...groupBy(losses, ({ loss }) => loss.text).values()].flatMap((group) => {
+  return [...Map.groupBy(losses, ({ loss }) => loss.text).values()].flatMap((group) => {
     const loss = group[0]?.loss;
     return loss
       ? { ...loss, text: `${loss.text} ${listNames(group.map(({ key }) => key).sort())}` }

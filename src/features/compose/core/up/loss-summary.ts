@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
 import { MAX_LAG_MS } from "../../../../manager/volumes/core/standby.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
@@ -11,9 +10,9 @@ const USUAL_LOSS_MS = 10_000;
 
 /** Says what the loss of each host with one of a project's volumes would cost now. */
 export function lossSummary(volumes: readonly VolumeSummary[], { confirms = false } = {}): string {
-  return [...groupBy(volumes, hostOf)]
+  return [...Map.groupBy(volumes, hostOf)]
     .map(([host, here]) => {
-      const fates = [...groupBy(here, (each) => fateOf(each, confirms))].map(
+      const fates = [...Map.groupBy(here, (each) => fateOf(each, confirms))].map(
         ([fate, same]) => `${namesOf(same)} ${fate}`,
       );
       return `If ${host} is lost, ${fates.join("; ")}.`;
@@ -30,7 +29,7 @@ export function splitNote(volumes: readonly VolumeSummary[]): string | undefined
     (each) => copied.includes(each) || !copied.some((other) => hostOf(other) === hostOf(each)),
   );
   const poolOf = (each: VolumeSummary): string => `${hostOf(each)} ${each.standby?.volumes[0]}`;
-  const pools = [...groupBy(known, poolOf).values()];
+  const pools = [...Map.groupBy(known, poolOf).values()];
   const [main, other] = pools.sort((left, right) => right.length - left.length);
   if (!main?.[0] || !other?.[0]) return undefined;
   return (

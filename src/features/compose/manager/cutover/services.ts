@@ -1,6 +1,5 @@
 import { errorCodeOf, reasonOf } from "../../../../base/errors.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 import { isJob } from "../../../../manager/orchestrator/mode.ts";
 import { completedOrFailed, stopWaitMs } from "../../../../manager/orchestrator/restart.ts";
@@ -46,7 +45,7 @@ const HEALTHY_MS = 300_000;
 
 export async function stopCutoverServices(call: CutoverCall): Promise<void> {
   const ranked = call.cutover.services.toSorted((left, right) => left.stopRank - right.stopRank);
-  for (const group of groupBy(ranked, ({ stopRank }) => stopRank).values()) {
+  for (const group of Map.groupBy(ranked, ({ stopRank }) => stopRank).values()) {
     const isOver = (tx: ReadTx, { name }: CutoverService): boolean =>
       tasksOf(tx, name).every((task) =>
         isUnassigned(task)

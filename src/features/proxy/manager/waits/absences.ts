@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../base/object/group-by.ts";
 import { memoize } from "../../../../base/object/memoize.ts";
 import { judgeSites } from "../../../../manager/orchestrator/health/judge-sites.ts";
 import {
@@ -50,7 +49,7 @@ export function findAbsences(tx: ReadTx, nowMs: number): readonly SiteAbsence[] 
     const outage = canWait ? outageOf(tx, service) : undefined;
     return outage && waitReason(tx, outage, nowMs);
   });
-  const pooled = groupBy(
+  const pooled = Map.groupBy(
     tx.services.all().filter((each) => !isJob(each) && poolModeOf(each.spec.annotations.labels)),
     stackNameOf,
   );

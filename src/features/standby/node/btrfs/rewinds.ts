@@ -58,8 +58,8 @@ export class BtrfsRewinds implements PoolRewinds {
     name: string,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    let release = (): void => undefined;
-    const released = new Promise<void>((resolve) => (release = resolve));
+    const { promise: released, resolve: release }: PromiseWithResolvers<void> =
+      Promise.withResolvers();
     const directory = await new Promise<string>((resolve, reject) => {
       const hold = (path: string): Promise<void> => {
         resolve(path);

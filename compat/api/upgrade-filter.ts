@@ -1,0 +1,5 @@
+import type { IncomingMessage, ServerOptions } from "node:http";
+
+export function upgradeFilter(accepts: (request: IncomingMessage) => boolean): ServerOptions {
+  return { shouldUpgradeCallback: accepts };
+}
