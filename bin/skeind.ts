@@ -12,7 +12,7 @@ import { keepYoungGenerationSmall } from "../src/system/real/young-generation.ts
 setMaxListeners(0);
 stopFreezing();
 keepYoungGenerationSmall();
-// A hung disk blocks four threads, which name lookups need too. Node.js 20 has already started its pool.
+// A hung disk blocks four threads, which name lookups need too.
 process.env["UV_THREADPOOL_SIZE"] ??= "12";
 
 /** Exit status for invalid options. The systemd unit does not restart the daemon after it. */

@@ -5,7 +5,7 @@
 #     -v /run/skein-tasks:/run/skein-tasks -v /run/skein-view:/run/skein-view -v /dev/shm/skein:/dev/shm/skein skein
 # The last two hold the tasks' secrets (docs/reference/skeind.md). The host's engine must see them at the same paths.
 # This node cannot create overlay networks. For those, install skeind on the host (docs/start/install.md).
-ARG NODE_IMAGE=node:24-trixie-slim
+ARG NODE_IMAGE=node:26-trixie-slim
 
 FROM $NODE_IMAGE AS build
 WORKDIR /skein

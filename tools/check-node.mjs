@@ -2,15 +2,8 @@
 import { readFileSync } from "node:fs";
 
 const { engines } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
-const [major, minor] = process.versions.node.split(".").map(Number);
 
-/** Supports the forms `^MAJOR.MINOR` and `>=MAJOR.MINOR`. */
-function satisfies(range) {
-  const [leastMajor, leastMinor] = range.match(/\d+/g).map(Number);
-  return major === leastMajor ? minor >= leastMinor : major > leastMajor && range.includes(">=");
-}
-
-if (!engines.node.split("||").some(satisfies)) {
+if (parseInt(process.versions.node, 10) < Number(engines.node.replace(">=", ""))) {
   console.error(`Skein needs Node.js ${engines.node}, but this is ${process.version}`);
   process.exit(1);
 }

@@ -19,7 +19,7 @@ async function compileBatch(sources, root) {
     outbase: ".",
     outdir: "build",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     charset: "utf8",
     sourcemap: true,
     sourcesContent: false,

@@ -6,7 +6,7 @@ import { cachedNode, newestNode } from "./test/cached-node.ts";
 
 const [range = "", ...args] = process.argv.slice(2);
 if (!/^\d+(\.\d+){0,2}$/.test(range)) {
-  console.error("Name a version of Node.js, for example: npm run test:node -- 26");
+  console.error("Name a version of Node.js, for example: npm run test:node -- 26.0");
   process.exit(2);
 }
 const version = newestNode(range);

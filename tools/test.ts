@@ -54,7 +54,7 @@ const { signal } = interrupt;
 
 await runSteps(steps, capacity, async (step) => {
   if (signal.aborted) return;
-  // The shipped Node.js is almost twice as fast as release 20. The quick tests with real I/O cover this one.
+  // The quick tests with real I/O cover this machine's Node.js, and the others the shipped one.
   const usesThisNode = step.kind === "unit" && suite !== "ci";
   const run = () => runStep(step, report, usesThisNode ? undefined : rigs, signal);
   await (results ? runAndKeep(step, results, run, signal) : run());

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.minutes }}
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # Rigs create namespaces, cgroups and loop devices. Their engines cannot store layers on an overlay.
       options: --privileged --init --cgroupns host
       volumes: ["/dev:/dev", "/lib/modules:/lib/modules:ro", "/var/tmp:/var/tmp"]

@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci && npm run build
       - run: node build/tools/release-notes.js "$GITHUB_REF_NAME" > build/notes.md
       - run: npm run release -- npm x64 arm64 image

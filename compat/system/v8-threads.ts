@@ -8,7 +8,7 @@ const NICE_INCREMENT = 10;
 const MAX_NICE = 19;
 /** Node.js starts V8's four workers after the main thread and its timer thread. */
 const V8_WORKERS = { from: 2, to: 6 };
-const KNOWN_NODE_VERSIONS = [20, 22, 24];
+const KNOWN_NODE_VERSIONS = [20, 22, 24, 26];
 const THREADS = "/proc/self/task";
 
 let poll: NodeJS.Timeout | undefined;

@@ -202,7 +202,7 @@ export class RpcServer {
         .then(cancel)
         .then(resolve);
     });
-    // Node.js 24 reports the streams of a closed connection as cancelled only in a later turn.
+    // Node.js reports the streams of a closed connection as cancelled only in a later turn.
     this.#deps.calls.abortAll();
   }
 }

@@ -11,9 +11,10 @@ export async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
 /** Exports the private key as PKCS #8 PEM. */
 export async function keyPem({ privateKey }: webcrypto.CryptoKeyPair): Promise<string> {
   const der = Buffer.from(await webcrypto.subtle.exportKey("pkcs8", privateKey));
-  return createPrivateKey({ key: der, format: "der", type: "pkcs8" })
-    .export({ type: "pkcs8", format: "pem" })
-    .toString();
+  return createPrivateKey({ key: der, format: "der", type: "pkcs8" }).export({
+    type: "pkcs8",
+    format: "pem",
+  });
 }
 
 /** Root key with its algorithm, which varies for roots supplied by operators. */

@@ -3,9 +3,11 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import test, { type ExecutionContext } from "ava";
 import { tokenClient } from "../../src/cli/client/token-agent.ts";
 import { realClock } from "../../src/system/real/clock.ts";
+import { cachedNode, newestNode } from "../../tools/test/cached-node.ts";
 import { reservePort } from "../support/addresses.ts";
 import { scratchDirectory } from "../worker/engine/volumes/changing-tree.ts";
 import { never, until } from "./machines.ts";
@@ -173,4 +175,29 @@ test.serial("GET /skein/cli: the file runs alone, as CommonJS and as a module", 
   // Node.js would report the missing file itself.
   const { stderr } = spawnSync("sh", [program, "compose", "config", "--env-file", "missing"]);
   t.regex(String(stderr), /cannot read --env-file/);
+});
+
+test.serial("GET /skein/cli: the file deploys on Node.js 22, as CI runners have", async (t) => {
+  const { skeind, port, token, admin } = await openScene(t);
+  await admin(`swarm update --token-port ${port}`);
+  await untilPort(port, "open");
+  const cwd = await scratchDirectory(t);
+  await writeFile(join(cwd, "skein"), String((await call(skeind, "GET", "/skein/cli"))?.body));
+  const services = {
+    web: { image: "registry.test/web", command: ["sleep", "600"], network_mode: "host" },
+  };
+  await writeFile(join(cwd, "compose.yaml"), JSON.stringify({ services }));
+  const node = cachedNode(newestNode("22"));
+  const skein = async (line: string, variables: object): Promise<string> => {
+    const options = { cwd, env: { ...process.env, ...variables } };
+    return (await promisify(execFile)(node, ["skein", ...line.split(" ")], options)).stdout;
+  };
+  // The process engine has only the host's network, which a deployer may not use.
+  const asAdmin = { SKEIN_HOST: `unix://${skeind.socket}` };
+  const asDeployer = { SKEIN_HOST: hostsOf(port), SKEIN_TOKEN: token };
+
+  await skein("up -p shop --remove-orphans --wait", asAdmin);
+  t.regex(await skein("service ls", asDeployer), /shop_web .* 1\/1/);
+  await skein("down -p shop --volumes", asAdmin);
+  t.notRegex(await skein("service ls", asDeployer), /shop_web/);
 });

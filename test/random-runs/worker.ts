@@ -6,4 +6,4 @@ Error.stackTraceLimit = 0;
 
 const [profile = "", first, last, stride] = process.argv.slice(2);
 await runSeedRange(profile, { first: Number(first), last: Number(last), stride: Number(stride) });
-process.disconnect();
+process.disconnect?.();

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createSecureServer } from "node:http2";
+import { createSecureServer, type ServerHttp2Stream } from "node:http2";
 import test from "ava";
 import { dial, manager, until, worker } from "./lab.ts";
 import { openSession } from "./routes.ts";
@@ -24,7 +24,7 @@ test("keepalive: a silent stream sends no more pings than Docker's managers allo
   const pingsAtMs: number[] = [];
   const server = createSecureServer({ cert: manager.certificate, key: manager.key });
   server.on("session", (session) => session.on("ping", () => pingsAtMs.push(skippedMs)));
-  server.on("stream", (stream) => {
+  server.on("stream", (stream: ServerHttp2Stream) => {
     stream.on("error", () => undefined);
     stream.respond({ ":status": 200, "content-type": "application/grpc" });
     stream.write(Buffer.alloc(5)); // One empty message, then silence.

@@ -2,14 +2,11 @@
  * Prints the titles of the given compiled test files as JSON, without running a test. It imports
  * them with this folder's `title-recorder.ts` in place of ava and of the rig's guard.
  */
-import module from "node:module";
+import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 import { resolve, titles } from "./title-recorder.ts";
 
-// `registerHooks` replaces `register` from Node.js 22.15 on.
-const { registerHooks } = module as { registerHooks?: (hooks: object) => void };
-if (registerHooks) registerHooks({ resolve });
-else module.register("./title-recorder.js", import.meta.url);
+registerHooks({ resolve });
 
 const byFile: Record<string, readonly string[]> = {};
 for (const file of process.argv.slice(2)) {

@@ -1,5 +1,5 @@
 /** Stands in for ava and for the rig's guard in `list-titles.ts`. Records titles and runs nothing. */
-import type { ResolveHook } from "node:module";
+import type { ResolveHookSync } from "node:module";
 
 export const titles: string[] = [];
 
@@ -25,7 +25,7 @@ export function rigTests(): Promise<typeof record> {
   return Promise.resolve(record);
 }
 
-export const resolve: ResolveHook = (specifier, context, next) =>
+export const resolve: ResolveHookSync = (specifier, context, next) =>
   next(
     specifier === "ava" || specifier.endsWith("/rig/guard.js") ? import.meta.url : specifier,
     context,

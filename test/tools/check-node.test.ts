@@ -12,21 +12,22 @@ function runAfter(setup: string, script: string): SpawnSyncReturns<string> {
   return spawnSync(process.execPath, args, { encoding: "utf8" });
 }
 
-function check(version: string): SpawnSyncReturns<string> {
+function runOn(version: string, script = "tools/check-node.mjs"): SpawnSyncReturns<string> {
   const setup = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
-  return runAfter(setup, "tools/check-node.mjs");
+  return runAfter(setup, script);
 }
 
-test("Node.js version: an installation accepts early releases of 22 and 24", (t) => {
-  for (const version of ["20.19.0", "22.3.0", "24.0.0"]) t.is(check(version).status, 0, version);
+test("Node.js version: an installation accepts the first release of 26, and later ones", (t) => {
+  for (const version of ["26.0.0", "27.1.0"]) t.is(runOn(version).status, 0, version);
 });
 
-test("Node.js version: an installation on an old release fails and names the range", (t) => {
-  for (const version of ["18.20.0", "20.18.3", "21.7.3", "22.2.0"]) {
-    const { status, stderr } = check(version);
-    t.is(status, 1, version);
-    t.true(stderr.startsWith(MESSAGE), stderr);
-  }
+test("Node.js version: an installation and the daemon fail on an old release, and name the range", (t) => {
+  for (const script of ["tools/check-node.mjs", "build/bin/skeind.js"])
+    for (const version of ["20.19.0", "24.24.0", "25.9.0"]) {
+      const { status, stderr } = runOn(version, script);
+      t.is(status, 1, version);
+      t.true(stderr.startsWith(MESSAGE), stderr);
+    }
 });
 
 test("Node.js version: the programs name the range if they cannot start", (t) => {

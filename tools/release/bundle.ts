@@ -5,27 +5,35 @@ import { HASH_LENGTH } from "../../src/system/real/cached-script.ts";
 import { externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
 
-/** npm only warns if the host's Node.js is too old. This replaces the TypeError that would follow. */
-const NODE_CHECK =
-  "if (!process.getBuiltinModule) {" +
-  ' console.error("Skein needs Node.js ^20.19 || >=22.3, but this is " + process.version);' +
-  " process.exit(1); }\n";
+/** As `engines` in package.json. */
+const DAEMON_NODE = 26;
+/** Released workflows run a manager's `skein` on the Node.js of a CI runner. */
+const CLIENT_NODE = 22;
+
+/** npm only warns if the host's Node.js is too old. This replaces the failures that would follow. */
+function banner(leastNode: number): string {
+  return (
+    `if (parseInt(process.versions.node) < ${leastNode} || !process.getBuiltinModule) {` +
+    ` console.error("Skein needs Node.js >=${DAEMON_NODE}, but this is " + process.version);` +
+    " process.exit(1); }\n" +
+    'const require = process.getBuiltinModule("module").createRequire(import.meta.url);'
+  );
+}
 
 const COMMON = {
   outdir: "build",
   bundle: true,
   platform: "node",
   format: "esm",
-  target: "node20.19",
+  // Also for the daemon: an older Node.js must parse it to print the banner's message.
+  target: `node${CLIENT_NODE}`,
   // V8 keeps the source text in memory. Identifiers stay, for readable stack traces.
   minifyWhitespace: true,
   lineLimit: 200,
   legalComments: "none",
   sourcemap: true,
   sourcesContent: false,
-  banner: {
-    js: `${NODE_CHECK}const require = process.getBuiltinModule("module").createRequire(import.meta.url);`,
-  },
+  banner: { js: banner(DAEMON_NODE) },
   // grpc-js loads it only for the channelz and ORCA services, which Skein does not serve.
   external: ["@grpc/proto-loader"],
   define: { BUNDLED_COMMIT: JSON.stringify(sourceCommit()) },
@@ -42,7 +50,7 @@ const AS_SCRIPT = {
 
 /** A shell passes the dashes that bin/skein.ts explains, because Alpine's `env` lacks `-S`. */
 const BY_SHELL = {
-  banner: { js: `#!/bin/sh\n":" //; exec node -- "$0" "$@"\n${COMMON.banner.js}` },
+  banner: { js: `#!/bin/sh\n":" //; exec node -- "$0" "$@"\n${banner(CLIENT_NODE)}` },
 } satisfies BuildOptions;
 
 export async function bundlePrograms(): Promise<void> {

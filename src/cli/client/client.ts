@@ -1,5 +1,6 @@
 import type { Agent, IncomingMessage } from "node:http";
 import { Readable, type Duplex } from "node:stream";
+import { must } from "../../base/assert.ts";
 import {
   OperationalError,
   errnoOf,
@@ -218,9 +219,8 @@ export class EngineClient {
       address.kind === "unix"
         ? { path: address.path }
         : { host: address.hostname, port: address.port, ...(this.#tls && tlsOptions(this.#tls)) };
-    // Node.js 20 has this method on every agent, but its types omit it.
-    const agent = this.#agent as Agent & { createConnection(options: object): Duplex };
-    return agent.createConnection({ ...target, allowHalfOpen: true });
+    const options = { ...target, allowHalfOpen: true };
+    return must(this.#agent.createConnection(options), "the agent returns its socket");
   }
 
   /** Closes idle connections so that the process can exit. */

@@ -27,7 +27,7 @@ export function unsealed(identity: Identity, unlockKey?: Uint8Array): Identity |
   const key = isSealed(identity) ? stripped : stripped.replace("\n\n", "\n");
   try {
     const opened = createPrivateKey({ key, passphrase: Buffer.from(unlockKey ?? []) });
-    return withKey(identity, opened.export({ type: "pkcs8", format: "pem" }).toString());
+    return withKey(identity, opened.export({ type: "pkcs8", format: "pem" }));
   } catch (cause) {
     if (isSealed(identity)) return undefined;
     throw new OperationalError("dataLoss", "This node's private key cannot be read", { cause });
@@ -38,7 +38,7 @@ export function sealed(identity: Identity, unlockKey: Uint8Array | undefined): I
   if (!unlockKey) return identity;
   const lock = { cipher: "aes-256-cbc", passphrase: Buffer.from(unlockKey) };
   const key = createPrivateKey(identity.credentials.key);
-  return withKey(identity, key.export({ type: "pkcs8", format: "pem", ...lock }).toString());
+  return withKey(identity, key.export({ type: "pkcs8", format: "pem", ...lock }));
 }
 
 function withKey(identity: Identity, key: string): Identity {

@@ -70,7 +70,6 @@ async function agentFor(url: URL, request: OutgoingRequest): Promise<HttpAgent> 
   const { env = inheritedVariables(VARIABLES), authorities = [], onlyAuthority } = request;
   const options = {
     autoSelectFamilyAttemptTimeout: ADDRESS_MS,
-    // Node.js 20 ignores this option.
     ...(!LOOPBACK.test(url.hostname) && { proxyEnv: env }),
   };
   if (url.protocol !== "https:") return new HttpAgent(options);

@@ -1,4 +1,4 @@
-// Node.js 24 counts each buffer of a stream against the heap's limit, which lies only a few MiB above a small,
+// Node.js counts each buffer of a stream against the heap's limit, which lies only a few MiB above a small,
 // steady heap. A transfer then spends most of its CPU time on full collections. So the limit is raised during one.
 // Upstream: https://github.com/nodejs/node/issues/61967
 
@@ -10,7 +10,7 @@ const PERIOD_MS = 4_000;
 /** A period with less traffic ends the transfer. */
 const BUSY_BYTES = 4 << 20;
 /** Other versions need no help, or may lack the flag. */
-const IS_AFFECTED = /^1[34]\./.test(process.versions.v8);
+const IS_AFFECTED = process.versions.v8.startsWith("14.");
 
 let periodBytes = 0;
 let percent = 0;

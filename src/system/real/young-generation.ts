@@ -10,7 +10,7 @@ const ENOUGH_BYTES = 3 << 20;
 /** A cluster with this much state gains more from rare collections than from the memory. */
 const LARGE_HEAP_BYTES = 96 << 20;
 /** Later versions may lack the flag. */
-const HAS_FLAG = /^1[1-3]\./.test(process.versions.v8);
+const HAS_FLAG = process.versions.v8.startsWith("14.");
 
 export function keepYoungGenerationSmall(): void {
   if (!HAS_FLAG) return;

@@ -217,7 +217,7 @@ test("upgrade: an oversized or malformed body is refused", (t) =>
     }
     for (const encoded of ["size\r\n", "1\r\nlong\r\n", `1;${LARGE}`]) {
       const response = await exchange(dial(), [offer("tcp", path, CHUNKED), encoded], true);
-      // Node.js 26 parses the chunks itself, and closes the connection without a response.
+      // Node.js parses the chunks itself, and closes the connection without a response.
       t.regex(response, /^(HTTP\/1\.1 400 |$)/);
     }
   }));

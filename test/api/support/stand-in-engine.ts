@@ -38,7 +38,6 @@ export class StandInEngine implements AsyncDisposable {
       engine.requests.push(request);
       engine.handler(request, response);
     });
-    // Node.js 26 delivers the body through the request, older versions as the start of the stream.
     server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
       void buffer(request).then((body) => upgrade(request, socket, Buffer.concat([body, head])));
     });

@@ -72,7 +72,7 @@ async function listenUdp(
 
 function onMessage(socket: Socket, handle: (message: Buffer) => void): void {
   let received = Buffer.alloc(0);
-  socket.on("data", (data) => {
+  socket.on("data", (data: Buffer) => {
     received = Buffer.concat([received, data]);
     const message = unframed(received);
     if (message) handle(message);

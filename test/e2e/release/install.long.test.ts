@@ -87,7 +87,7 @@ rigTest("x64 archive: runs a service without Node.js, also when moved and linked
 rigTest("arm64 archive: has only arm64 binaries, and creates a cluster under qemu", async (t) => {
   await using root = await FreshRoot.up();
   await unpackArchive(t, root, "arm64");
-  await root.aptInstall("qemu-user-static libstdc++6-arm64-cross file");
+  await root.aptInstall("qemu-user-static libstdc++6-arm64-cross libatomic1-arm64-cross file");
   const lib = "/usr/local/lib/skein";
   const types = await root.sh(`find ${lib} -type f -name '*node' -exec file -b {} + | cut -d, -f2`);
   t.deepEqual(types.split("\n"), [" ARM aarch64", " ARM aarch64"]);

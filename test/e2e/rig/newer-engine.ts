@@ -46,7 +46,7 @@ export function newestInstallable(
  * cached. Each host mounts a disposable overlay on top of it.
  */
 function debianTree(release: string): Promise<string> {
-  return cached(`${release}-docker`, async (cwd) => {
+  return cached(`${release}-engine`, async (cwd) => {
     await (release === "sid" ? unpackEngine : bootstrap)(release, join(cwd, "root"));
     return "root";
   });
@@ -117,7 +117,7 @@ export async function downloadDebianPackages(
 
 async function bootstrap(release: string, draft: string): Promise<void> {
   if (!(await onPath("mmdebstrap"))) await installPackages(["mmdebstrap"]);
-  const packages = "docker.io,iptables,ca-certificates,iproute2,nftables";
+  const packages = "docker.io,iptables,ca-certificates,iproute2,nftables,libatomic1";
   const mirror = await debianMirror();
   const options = [
     ...["--quiet", "--variant=minbase", `--include=${packages}`, "--dpkgopt=force-unsafe-io"],

@@ -48,7 +48,7 @@ udp.on("message", (query, { address, port }) => {
 });
 createServer((socket) => {
   socket.on("error", () => undefined);
-  socket.once("data", (data) => {
+  socket.once("data", (data: Buffer) => {
     void resolve(data.subarray(2), socket.remoteAddress).then((answer) =>
       socket.end(Buffer.concat([Buffer.from([answer.length >> 8, answer.length & 0xff]), answer])),
     );

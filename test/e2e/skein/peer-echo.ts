@@ -19,7 +19,7 @@ function answerFor(address: string | undefined, message: Buffer): string {
 function serve(): void {
   const answer = (socket: Socket): void => {
     socket.on("error", () => undefined);
-    socket.once("data", (data) => socket.end(answerFor(socket.remoteAddress, data)));
+    socket.once("data", (data: Buffer) => socket.end(answerFor(socket.remoteAddress, data)));
   };
   const [udp, dns] = [createSocket("udp6").bind(80), createSocket("udp6").bind(53)];
   udp.on("message", (data, from) =>

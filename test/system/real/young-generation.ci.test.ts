@@ -23,6 +23,6 @@ test("young generation: stays small beside a small heap, and grows beside a larg
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const [small = 0, large = 0] = JSON.parse(stdout) as number[];
 
-  t.true(small <= 8 || Number.parseInt(process.versions.v8, 10) > 13, stdout);
+  t.true(small <= 8, stdout);
   t.true(large > 8, stdout);
 });

@@ -3,7 +3,7 @@
 import type { Architecture } from "./packages.ts";
 
 /** Keep the major version equal to that in deploy/Dockerfile. */
-export const NODE_VERSION = "24.24.0";
+export const NODE_VERSION = "26.15.1";
 /** Debian 13's. */
 export const RESTIC_VERSION = "0.18.0-1+b4";
 
@@ -22,14 +22,14 @@ export const PINS: Readonly<Record<Architecture, Pins>> = {
   amd64: {
     nodeArchitecture: "x64",
     nodeSha512:
-      "xYN4A7XAcYxmqIBttSk7fqc+bJzsZoID7vOkRt0Q15P21Sjc9NdoOQWk94YYs8LQNaCUhN7P0Kz0quC7Q6+/TA==",
+      "82fwYN3CqtVzekJVN9X42nvUc15qwR7kfgT0+njmxH/edUbwyqicOE+8pZ0CMxFqb1lZRi6kUjpoN7JQ5fkmLQ==",
     resticSha256: "4888fb20b272a28b84ac39171b7d7f0d9a58c2aeae51ec28e54684648d66e12c",
     resticSha1: "88fb7f844024cf788dd8795cde8e2e7882a74ce4",
   },
   arm64: {
     nodeArchitecture: "arm64",
     nodeSha512:
-      "pxQg6NSyNSbDkc/kp1M+AiVWL5piml+GwA7qVlho/cwdJ/7EHbxWGlyM4rnaDtsSN6opRIRQb3mt0tzoslDotQ==",
+      "NK7EaNKQmgpHGI3bk48eZsXdgLUlg5Bj3kFw0xZqdDcNnZqlIZzcmUeR9NmMTIanFSIpVzrcTi9zOzfdFoyxFQ==",
     resticSha256: "3877c6ef8efe052e80a6417b0ac0a672e644fd8bf5ef14e8b803ab6744e43be2",
     resticSha1: "1e01692b83ddcc314a52e1c8d5d3df276e822a34",
   },

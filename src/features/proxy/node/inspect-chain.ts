@@ -48,9 +48,7 @@ export async function inspectChain(pem: string, keyPem: string): Promise<KeyedCh
   const standard = createPrivateKey({ key: key.export({ format: "jwk" }), format: "jwk" });
   return {
     facts,
-    key: (key.asymmetricKeyType === "ec" ? standard : key)
-      .export({ type: "pkcs8", format: "pem" })
-      .toString(),
+    key: (key.asymmetricKeyType === "ec" ? standard : key).export({ type: "pkcs8", format: "pem" }),
   };
 }
 

@@ -35,7 +35,7 @@ export function realSeams(clock: Clock): IssuanceSeams {
 
 async function createKey(): Promise<string> {
   const { privateKey } = await promisify(generateKeyPair)("ec", KEY_ALGORITHM);
-  return privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  return privateKey.export({ type: "pkcs8", format: "pem" });
 }
 
 const describeKey: SiteCrypto["describeKey"] = async (key) => {

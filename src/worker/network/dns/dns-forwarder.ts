@@ -139,7 +139,7 @@ function exchangeOverTcp(socket: Socket, query: Uint8Array): Promise<Uint8Array>
     socket.once("close", () =>
       reject(new OperationalError("unavailable", "The nameserver closed the connection")),
     );
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       buffer = Buffer.concat([buffer, chunk]);
       const length = buffer.length < 2 ? MAX_TCP_BYTES : buffer.readUInt16BE(0);
       if (buffer.length < length + 2) return;

@@ -84,7 +84,7 @@ test("NameServer: answers TCP queries in order, across chunk boundaries", async 
   const questions = ["one", "two", "three"].map((name, id) => framed(queryFor(name, 1, { id })));
   const bytes = Buffer.concat(questions);
   let responses = Buffer.alloc(0);
-  socket.on("data", (chunk) => (responses = Buffer.concat([responses, chunk])));
+  socket.on("data", (chunk: Buffer) => (responses = Buffer.concat([responses, chunk])));
   socket.write(bytes.subarray(0, 1));
   await setImmediate();
   socket.write(bytes.subarray(1));
