@@ -39,7 +39,7 @@ async function unpackArchive(
   const file = await releaseFile(`${architecture}.tar.gz`);
   const megabytes = statSync(file).size / 1e6;
   t.log(`${architecture} archive: ${megabytes.toFixed(1)} MB`);
-  t.true(megabytes < 60);
+  t.true(megabytes < 66);
   await root.copyIn(file);
   await root.sh("tar -xzf skein-*.tar.gz -C /usr/local --strip-components=1 --no-overwrite-dir");
 }
