@@ -1,5 +1,6 @@
 import test from "ava";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { problemsOf } from "../../board/cluster-board.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { AUTO, copiedWith, deploy, member, poolOf, watchStarts } from "./projects.ts";
@@ -86,4 +87,23 @@ test.serial("restore: a round that began before it does not protect the volume",
   home.pools.isHung = false;
   await sim.advance(30_000);
   t.deepEqual(await dataAfterFailover(scene), ["saved", "later"]);
+});
+
+test.serial("restore: the wait for its copy is planned work, unless the copy fails", async (t) => {
+  const scene = await shopScene();
+  const { cluster } = scene;
+  const { hostname } = (await scene.volume("shop_db"))!.standby!;
+  const { pools } = cluster.machine(hostname).engine;
+  pools.isHung = true;
+
+  await restore(scene, "shop_db");
+  await cluster.sim.advance(6_000);
+  const [waiting, ...others] = await problemsOf(cluster);
+  t.regex(waiting!.detail, /has no complete copy of shop_db/);
+  t.deepEqual([waiting!.isPlanned, others], [true, []]);
+
+  pools.refusal = "its disk is full";
+  pools.isHung = false;
+  await cluster.sim.advance(10_000);
+  t.true((await problemsOf(cluster)).some(({ isPlanned }) => !isPlanned));
 });

@@ -12,6 +12,7 @@ import { volumesByName } from "../../../model/task/named-volumes.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
 import { isUnassigned, isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { standbyRecordOf } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import { awaitedLock, maintenanceOf } from "../outages/maintenance.ts";
 import type { Situation } from "../situation.ts";
@@ -35,7 +36,10 @@ function isResuming(task: Task): boolean {
   return LABELS.returnsTo.isSet(task.annotations.labels) || heldTaskOf(task) !== undefined;
 }
 
-/** A sound standby cannot take over while `up` is adding the leases, or while it leaves a drained node. */
+/**
+ * A sound standby cannot take over while `up` is adding the leases, while it leaves a drained node,
+ * or while it copies a volume that was restored or has joined its pool.
+ */
 export function isBeingRearranged(view: VolumeView, name: string, status: StandbyStatus): boolean {
   if (
     status.isAhead ||
@@ -47,6 +51,7 @@ export function isBeingRearranged(view: VolumeView, name: string, status: Standb
   const home = view.homes.get(name);
   const node = view.nodes.get(status.nodeId);
   if (home?.hold !== undefined || (node && isDrainedByUser(node))) return true;
+  if (status.state === "current" && awaitsVolume(view, name)) return true;
   return view.tasks
     .onNode(home?.nodeId ?? "")
     .filter((task) => volumesByName(task).has(name))
@@ -54,4 +59,13 @@ export function isBeingRearranged(view: VolumeView, name: string, status: Standb
       (task) =>
         view.projectOf?.(stackOf(task.serviceAnnotations) ?? "")?.lock?.isReleased === false,
     );
+}
+
+/** True if the standby's rounds work, but it still lacks a volume of the pool. */
+function awaitsVolume(view: VolumeView, name: string): boolean {
+  const record = standbyRecordOf(view, name);
+  if (record?.error !== "") return false;
+  return view.homes
+    .all()
+    .some((home) => home.standbyId === record.id && !record.names.includes(home.name));
 }
