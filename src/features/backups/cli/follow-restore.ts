@@ -68,8 +68,8 @@ export async function followRestore(
   );
 }
 
-export function checkComplete({ failed }: RestoreOutcome): void {
-  if (failed.length > 0) refuse(`Not restored: ${listNames([...new Set(failed)])}`);
+export function checkComplete({ failed }: RestoreOutcome, advice = ""): void {
+  if (failed.length > 0) refuse(`Not restored: ${listNames([...new Set(failed)])}${advice}`);
 }
 
 function stepText(progress: RestoreProgress, nowMs: number): string {

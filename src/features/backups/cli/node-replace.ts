@@ -128,7 +128,10 @@ async function run(
   // Otherwise the leader chooses a node that takes tasks.
   const nodeId = options.availability === "active" ? successorId : "";
   if (saved.length > 0)
-    checkComplete(await followRestore(context, { lost: true, names: saved, nodeId }));
+    checkComplete(
+      await followRestore(context, { lost: true, names: saved, nodeId }),
+      `. The lost ${nameOf(lost)} stays in the cluster: solve the problems above, then run this command again`,
+    );
   const left = (await volumesOf(context, lost)).map((each) => each.name);
   if (left.length > 0)
     refuse(
