@@ -8,10 +8,12 @@ import { VOLUMES, type ListedPoint, type Status } from "./evidence.ts";
 
 export class CommandFailure extends Error {
   readonly line: string;
+  readonly output: string;
 
   constructor(line: string, { code, stdout }: Outcome) {
     super(`"skein ${line}" exited with ${code}: ${stdout.trim().split("\n").slice(-2).join(" ")}`);
     this.line = line;
+    this.output = stdout;
   }
 }
 

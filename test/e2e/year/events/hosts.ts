@@ -1,6 +1,7 @@
 import { messageOf } from "../../../../src/base/errors.ts";
 import { unprotected } from "../checks.ts";
 import { PREVIEW_PREFIX, VOLUMES, type Allowance } from "../evidence.ts";
+import { CommandFailure } from "../laptop.ts";
 import { awaitStandby } from "../recover.ts";
 import type { Server } from "../server.ts";
 import { addConfirm } from "../shop.ts";
@@ -129,10 +130,24 @@ function loseDisk(step: Step): Promise<void> {
     await home.disk.fail();
     await outlast(step);
     await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
+    const line = `node replace --yes ${home.name} root@${home.name}`;
     await step
-      .repair(`node replace --yes ${home.name} root@${home.name}`)
+      .repair(line)
+      .catch((error: unknown) => chooseNewerCopies(step, error).then(() => step.laptop.must(line)))
       .catch((error: unknown) => giveUpNeighbours(step, error));
   });
+}
+
+/** Follows the advice for neighbours' volumes that a drain has moved to the lost host since their backup. */
+async function chooseNewerCopies({ laptop }: Step, error: unknown): Promise<void> {
+  const output = error instanceof CommandFailure ? error.output : "";
+  const choices = [...output.matchAll(/"skein (volume choose (\S+) \S+)"/g)];
+  if (choices.length === 0 || !choices.every(([, , name = ""]) => isOfNeighbour(name))) throw error;
+  for (const [, choice] of choices) await laptop.must(`${choice} --yes`);
+}
+
+function isOfNeighbour(volume: string): boolean {
+  return volume.startsWith(PREVIEW_PREFIX) || volume.startsWith("notes_");
 }
 
 /** Follows the advice for volumes without a backup, if all belong to previews or to the removed project `notes`. */
@@ -140,8 +155,7 @@ async function giveUpNeighbours({ laptop }: Step, error: unknown): Promise<void>
   const [, list, nodeId] =
     /has the data of (.*)\. If it .*'skein node rm (\w+)'/.exec(messageOf(error)) ?? [];
   const names = list?.split(", ") ?? [""];
-  if (!names.every((name) => name.startsWith(PREVIEW_PREFIX) || name.startsWith("notes_")))
-    throw error;
+  if (!names.every(isOfNeighbour)) throw error;
   for (const name of names) await laptop.must(`volume forget --yes ${name}`);
   await laptop.must(`node rm ${nodeId}`);
 }
