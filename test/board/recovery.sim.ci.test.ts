@@ -64,6 +64,19 @@ for (const [constraint, first] of [
   });
 }
 
+test.serial(
+  "lost host: the steps prefer the copy from a move that followed the backup",
+  async (t) => {
+    const { scene, contents } = await backedUp();
+    await scene.move("data", "w2");
+    await scene.lose("w2");
+
+    await follow(scene, await lostCommands(t, scene));
+
+    t.is(contents(), "data=new wal=new");
+  },
+);
+
 test.serial("lost host: the steps take a service off that host's bridge", async (t) => {
   const scene = await VolumeScene.up(1, { networkDrivers: ["overlay", "bridge"] });
   const { cluster } = scene;

@@ -8,7 +8,7 @@ import { instantText } from "../../model/time.ts";
 import { backupWith, restoreCommandOf, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf, completeStandby } from "../volumes/core/standby.ts";
 import { offeredCopy } from "../volumes/core/survivors.ts";
-import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
+import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { isAwaitedHome } from "../volumes/core/awaited-homes.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import { waysOutOf, type WayOut } from "../volumes/core/ways-out.ts";
@@ -54,9 +54,7 @@ function waysOf(view: VolumeView, name: string): readonly WayOut[] {
 
 function nodeToChoose(view: VolumeView, name: string): Node | undefined {
   const [best] = waysOf(view, name);
-  return best?.kind === "choose"
-    ? best.nodes.find(({ id }) => !isMarked(view, id, name))
-    : undefined;
+  return best?.kind === "choose" ? best.nodes[0] : undefined;
 }
 
 function choiceStep(view: VolumeView, name: string): Step | undefined {

@@ -4,6 +4,7 @@ import { isUp } from "../../../model/node/condition.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
+import { laterCopyOf } from "../../../manager/volumes/core/backup-advice.ts";
 import { directoryPath } from "../../../manager/volumes/core/directories.ts";
 import {
   currentHome,
@@ -81,14 +82,12 @@ export function readyHome(view: VolumeView, name: string): Node | undefined {
 
 /** A copy that is not known to be stale may be newer than the backup, so the user must decide. */
 export function survivorProblem(view: VolumeView, name: string): string | undefined {
-  // If the volume has left a node since its backup there, that node's copy has later writes.
-  const isLater = (id: string): boolean =>
-    id === view.backupOf?.(name)?.nodeId && id !== currentHome(view, name)?.nodeId;
-  const superseded = supersededIdsOf(view, name).filter((id) => !isLater(id));
-  const node = view.nodes
-    .all()
-    .filter((each) => isUp(each) && !superseded.includes(each.id))
-    .find(({ id }) => hasCopy(view, id, name) === true);
+  const superseded = supersededIdsOf(view, name);
+  const node =
+    view.nodes
+      .all()
+      .filter((each) => isUp(each) && !superseded.includes(each.id))
+      .find(({ id }) => hasCopy(view, id, name) === true) ?? laterCopyOf(view, name);
   return (
     node &&
     `${displayName(node)} has a copy that may be newer than the backup: use it with "skein volume choose ${name} ${nodeArgument(view, node.id)}", or run "skein volume restore ${name}"`

@@ -1,6 +1,6 @@
 import { ageText } from "../../../model/board/text.ts";
-import type { BackupRecord, Task } from "../../../model/generated/types.ts";
-import { isDown, mayLoseData } from "../../../model/node/condition.ts";
+import type { BackupRecord, Node, Task } from "../../../model/generated/types.ts";
+import { isDown, isUp, mayLoseData } from "../../../model/node/condition.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { diagnosisOf, lossRefusal } from "../../../model/node/remedies.ts";
 import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
@@ -28,6 +28,13 @@ export function livingHomeProblem(view: VolumeView, name: string): string | unde
 export function restoreCommandOf(view: VolumeView, name: string): string | undefined {
   const record = backupWith(view, name);
   return record?.last && `"skein volume restore ${record.name}"`;
+}
+
+/** Returns the node that the volume has left since its backup there. Its copy is superseded, but has later writes than the backup. */
+export function laterCopyOf(view: VolumeView, name: string): Node | undefined {
+  const node = view.nodes.get(view.backupOf?.(name)?.nodeId ?? "");
+  if (!node || !isUp(node) || node.id === currentHome(view, name)?.nodeId) return undefined;
+  return hasCopy(view, node.id, name) === true ? node : undefined;
 }
 
 /** A task's status is stored, so it cannot have the age. */

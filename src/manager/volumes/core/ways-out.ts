@@ -11,7 +11,7 @@ import { isUp } from "../../../model/node/condition.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { useCommand } from "../../../model/status/survivor-text.ts";
 import { instantText } from "../../../model/time.ts";
-import { backupWith, restoreCommandOf } from "./backup-advice.ts";
+import { backupWith, laterCopyOf, restoreCommandOf } from "./backup-advice.ts";
 import { completeStandby, failoverAdvice, standbyStatusOf } from "./standby.ts";
 import { offeredCopy } from "./survivors.ts";
 import { hasCopy, isMarked, supersededIdsOf, type VolumeView } from "./volume-view.ts";
@@ -21,7 +21,7 @@ export type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
 export type WayOut =
   | { readonly kind: "survivor"; readonly copy: SurvivingCopy }
   | { readonly kind: "standby" | "absentStandby"; readonly standby: StandbyStatus }
-  /** Their copies may be current, as after a restore of the cluster. */
+  /** Their copies may be current, as after a restore of the cluster, or newer than the backup. */
   | { readonly kind: "choose"; readonly nodes: readonly Node[] }
   | { readonly kind: "restore"; readonly command: string }
   /** It lacks all writes since the failover, but is better than none. */
@@ -39,12 +39,14 @@ export function waysOutOf(view: VolumeView, home: HomeName): readonly WayOut[] {
   if (standby && completeStandby(view, name))
     return [{ kind: "standby", standby }, ...(hasNewerBackup(view, name) ? [archive] : [])];
   const nodes = choosableNodes(view, home);
+  const later = command && nodes.length === 0 ? laterCopyOf(view, name) : undefined;
   const ways: readonly (WayOut | undefined)[] = [
     copy && { kind: "survivor", copy },
     nodes.length > 0 ? { kind: "choose", nodes } : undefined,
     standby?.copiedMs ? { kind: "absentStandby", standby } : undefined,
+    later && { kind: "choose", nodes: [later] },
     archive,
-    formerHomeOf(view, name),
+    later ? undefined : formerHomeOf(view, name),
     { kind: "forget" },
   ];
   return ways.filter((way) => way !== undefined);
