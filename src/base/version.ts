@@ -1,5 +1,5 @@
 /** Must match package.json; a test checks this. */
-export const SKEIN_VERSION = "0.6.0";
+export const SKEIN_VERSION = "0.7.0";
 
 /** Defined by the bundler. */
 declare const BUNDLED_COMMIT: string | undefined;
