@@ -329,6 +329,13 @@ test("year: an absence excuses its host until that serves again, for at most a m
   t.is(untilServing(ABSENCE, []).endMs, 130_000);
 });
 
+test("year: a host serves again with its first good answer, however long that request waited", (t) => {
+  const waited = { ...VISITS[71]!, host: "h3", endMs: 76_000 };
+  const visits = [waited, { ...waited, site: SITES.uploads }];
+
+  t.is(untilServing(ABSENCE, visits).endMs, 76_000);
+});
+
 test("year: only points near their budget may be thinned out, but not the last release's", (t) => {
   const findingsWith = (bytes: number, keepsRelease: boolean): number => {
     const history = makeHistoryStatus({ bytes, budgetBytes: 100 });
