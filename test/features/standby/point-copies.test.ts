@@ -27,12 +27,26 @@ test("point copies: the last good point is first, then releases, then the newest
     { role: "standby", points: points.slice(-1) },
   ] as const;
 
-  const copies = missingCopies(pools, POLICY, 100 * 60_000, () => true);
+  const copies = missingCopies(pools, { policy: POLICY, losses: [] }, 100 * 60_000, () => true);
 
   t.deepEqual(
     copies.map(({ point }) => point.takenMs / 60_000),
     [60, 80, 50, 90, 70],
   );
+});
+
+test("point copies: the point before a rewind is not sent as its difference from one after it", (t) => {
+  const [earlier, before, after] = [pointOf(70), pointOf(79), pointOf(81)];
+  const pools = [
+    { role: "home", points: [earlier, before, after] },
+    { role: "standby", points: [earlier, after] },
+  ] as const;
+  const baseAfter = (cause: string): Point | undefined => {
+    const losses = [{ cause, fromMs: 0, toMs: 80 * 60_000 }];
+    return missingCopies(pools, { policy: POLICY, losses }, 100 * 60_000, () => true)[0]?.bases[0];
+  };
+
+  t.deepEqual(["rewind", "restore", "failover"].map(baseAfter), [earlier, earlier, after]);
 });
 
 test("point copies: only a spared point may exceed the budget, and none half of the host's free space", (t) => {

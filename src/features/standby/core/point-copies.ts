@@ -1,4 +1,4 @@
-import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
+import type { DataLoss, HistoryPolicy, Point } from "../../../model/generated/types.ts";
 import { missingNames, sortedPoints } from "./points.ts";
 import { expiredPoints, sparedPoints } from "./retention.ts";
 
@@ -12,22 +12,27 @@ export interface PointCopy<Pool> {
   readonly point: Point;
   readonly source: Pool;
   readonly target: Pool;
-  /** The points that both pools have, the nearest first. Without one, all data is sent. */
+  /** The points that both pools have, the most similar first. Without one, all data is sent. */
   readonly bases: readonly Point[];
   readonly isSpared: boolean;
+}
+
+export interface GroupHistory {
+  readonly policy: HistoryPolicy;
+  readonly losses: readonly DataLoss[];
 }
 
 /** Returns the copies that the home and the standby lack, the most needed first. */
 export function missingCopies<Pool extends PointListing>(
   pools: readonly Pool[],
-  policy: HistoryPolicy,
+  { policy, losses }: GroupHistory,
   nowMs: number,
   isWanted: (point: Point, target: Pool) => boolean,
 ): readonly PointCopy<Pool>[] {
   const offers = pools.flatMap((target) =>
     pools
       .filter((source) => supplies(source, target))
-      .flatMap((source) => offersOf(source, target))
+      .flatMap((source) => offersOf(source, target, losses))
       .filter(({ point }) => isWanted(point, target)),
   );
   if (offers.length === 0) return [];
@@ -67,15 +72,30 @@ function supplies(source: PointListing, target: PointListing): boolean {
 function offersOf<Pool extends PointListing>(
   source: Pool,
   target: Pool,
+  losses: readonly DataLoss[],
 ): readonly Omit<PointCopy<Pool>, "isSpared">[] {
   const present = new Map(target.points.map(({ id, names }) => [id, names.join()]));
   const points = source.points.filter(({ names }) => names.length > 0);
   const common = points.filter(({ id, names }) => present.get(id) === names.join());
   return points
     .filter((point) => missingNames(point, target.points).length > 0)
-    .map((point) => {
-      const distanceOf = ({ takenMs }: Point): number => Math.abs(takenMs - point.takenMs);
-      const bases = common.toSorted((left, right) => distanceOf(left) - distanceOf(right));
-      return { point, source, target, bases };
-    });
+    .map((point) => ({ point, source, target, bases: bySimilarity(point, common, losses) }));
+}
+
+/** A rewind or a restore replaces every file, so a difference across one can be as large as the data. */
+function bySimilarity(
+  point: Point,
+  bases: readonly Point[],
+  losses: readonly DataLoss[],
+): readonly Point[] {
+  const replacedMs = losses.flatMap(({ cause, toMs }) => (cause === "failover" ? [] : toMs));
+  const replacementsBefore = ({ takenMs }: Point): number =>
+    replacedMs.filter((ms) => ms <= takenMs).length;
+  const replacementsTo = (base: Point): number =>
+    Math.abs(replacementsBefore(base) - replacementsBefore(point));
+  const distanceTo = ({ takenMs }: Point): number => Math.abs(takenMs - point.takenMs);
+  return bases.toSorted(
+    (left, right) =>
+      replacementsTo(left) - replacementsTo(right) || distanceTo(left) - distanceTo(right),
+  );
 }

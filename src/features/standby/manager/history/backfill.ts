@@ -3,7 +3,7 @@ import { messageOf } from "../../../../base/errors.ts";
 import { shortened } from "../../../../base/text.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { MAX_TEXT_CHARS } from "../../../../manager/volumes/core/standby-state.ts";
-import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { HISTORIES, VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import type { HistoryPolicy, Point } from "../../../../model/generated/types.ts";
 import { groupWith, type StandbyGroup } from "../../core/groups.ts";
 import { policyOf, pooledNames } from "../../core/history-policy.ts";
@@ -125,7 +125,8 @@ export class Backfill {
     const isWanted = (point: Point, target: Pool): boolean =>
       placesOf(point, target).some((each) => !this.#settled.has(each)) &&
       (target.role !== "home" || isEarlier(point));
-    return missingCopies(pools, policy, nowMs, isWanted);
+    const losses = group.names.flatMap((name) => VOLUME_HOMES.get(tx, name)?.losses ?? []);
+    return missingCopies(pools, { policy, losses }, nowMs, isWanted);
   }
 
   #record(group: StandbyGroup, pools: readonly Pool[], copies: readonly Copy[]): Promise<void> {
