@@ -5210,6 +5210,7 @@ export interface Release extends Extensible {
   readonly isRewound: boolean;
   readonly isUnreported: boolean;
   readonly earlyMs: number;
+  readonly sendsFiles: boolean;
 }
 
 /** Creates a Release. Omitted fields are absent or zero. */
@@ -5229,6 +5230,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     isRewound: false,
     isUnreported: false,
     earlyMs: 0,
+    sendsFiles: false,
     ...fields,
   };
 }

@@ -11,6 +11,8 @@ const { INTERRUPTED, SUCCEEDED, FAILED, CANARY, RUNNING } = Release_Result;
 const MAX_RELEASES = 10;
 /** A lock expires this long after its last renewal. */
 export const LOCK_TTL_MS = 30_000;
+/** A rollback gives up at most this much more of the writes, to undo code that ran before its release. */
+export const EARLY_MS = 3_600_000;
 
 export const RESULTS = {
   interrupted: INTERRUPTED,

@@ -20256,6 +20256,10 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(752);
     rt.writeInt64(w, m.earlyMs);
   }
+  if (m.sendsFiles) {
+    w.uint32(760);
+    w.bool(m.sendsFiles);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -20278,6 +20282,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let isRewound: model.Release["isRewound"] = false;
   let isUnreported: model.Release["isUnreported"] = false;
   let earlyMs: model.Release["earlyMs"] = 0;
+  let sendsFiles: model.Release["sendsFiles"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -20363,6 +20368,11 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         earlyMs = rt.readUint64(r);
         break;
       }
+      case 95: {
+        rt.checkWire(tag, 0);
+        sendsFiles = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -20386,6 +20396,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     isRewound,
     isUnreported,
     earlyMs,
+    sendsFiles,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

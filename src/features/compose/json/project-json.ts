@@ -153,6 +153,7 @@ const release = named(
     isRewound: omitEmpty("Rewound", flag),
     isUnreported: omitEmpty("Unreported", flag),
     earlyMs: omitEmpty("EarlyUnixMs", count),
+    sendsFiles: omitEmpty("SendsFiles", flag),
   }),
 );
 

@@ -127,12 +127,13 @@ function withRelease(
     writeRollbackPoint(tx, project, { ...reported, number }, dependencies);
   const replaced = own ?? nextToExpire(releases, reported);
   const { at, author, caller } = lock;
-  const release = { ...reported, number, at, author, caller, isRewound: own?.isRewound ?? false };
+  const kept = { isRewound: own?.isRewound ?? false, sendsFiles: (own ?? reported).sendsFiles };
+  const release = { ...reported, ...kept, number, at, author, caller };
   const { name } = project;
   const tasksOf = (id: string) => tx.tasks.ofService(id);
   const resumed =
     lock.point &&
-    resumedRelease(releases, reported, { name, services: servicesOf(tx, name), tasksOf });
+    resumedRelease(releases, release, { name, services: servicesOf(tx, name), tasksOf });
   const earlier = releases
     .filter((each) => each !== replaced)
     .map((each) => {

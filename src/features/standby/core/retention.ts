@@ -1,11 +1,10 @@
 import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
+import { EARLY_MS } from "../../../model/projects/releases.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 const KEPT_RELEASES = 5;
-/** The most that an early point adds to the writes that a rollback gives up. */
-const EARLY_MS = HOUR_MS;
 /** The oldest point goes before a gap opens that is this large a share of its own age. */
 const MAX_GAP_SHARE = 0.8;
 

@@ -24,6 +24,6 @@ export async function takePointBeforeFiles(
   const commit = await gitCommitOf(context, project.folder);
   if (!(await requestPoint(context, project.name, {}, true))) return;
   held.point = "release";
-  const release = makeRelease({ commit, changed, result: RESULTS.running });
+  const release = makeRelease({ commit, changed, result: RESULTS.running, sendsFiles: true });
   await held.report(release, {}, allDependencies(project.model.services));
 }

@@ -7,7 +7,7 @@ import {
   type Task,
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import { hasSucceeded } from "../../../../model/projects/releases.ts";
+import { EARLY_MS, hasSucceeded } from "../../../../model/projects/releases.ts";
 import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.ts";
 import { sharedStorageOf, writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
@@ -40,6 +40,8 @@ export function resumedRelease(
   const sinceMs = timestampMs(last.at);
   // Earlier failed releases were judged when `last` began. If they were harmless, `good` got a new rollback point then.
   if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
+  // Its files have run without a new container, like the code of an early point.
+  if (last.sendsFiles && timestampMs(next.at) - sinceMs <= EARLY_MS) return undefined;
   const changed = last.changed.map((key) => serviceNameOf(name, key));
   // A job also runs again without a change of its own.
   const involved = services.filter(

@@ -60,34 +60,55 @@ test.serial(
   },
 );
 
+function sentVersion(shop: SharedCluster): string | undefined {
+  const { source } = shop.container("shop_web")!.mounts[0]!;
+  const { data } = shop.scene.volumesOn(shop.scene.hostOf("shop_web")).get(source)!;
+  return /version \d/.exec(data)?.[0];
+}
+
+/** Deploys version 1 of a mounted file, and kills the `up` that has sent version 2. Returns its output. */
+async function killAfterFiles(shop: SharedCluster): Promise<string> {
+  await shop.must("admin", "node update --availability active m1");
+  await keepArchives(shop, ["version 1", "version 2"]);
+  shop.write({
+    web: plain({ user: "0:0", volumes: ["./conf:/conf"], "x-skein": { history: "1d" } }),
+  });
+  shop.writeFile("shop/conf/app", "version 1");
+  await shop.must("admin", "up");
+  shop.writeFile("shop/conf/app", "version 2");
+  const onCall = async (): Promise<void> => {
+    if (sentVersion(shop) === "version 2")
+      throw new OperationalError("failedPrecondition", "killed");
+  };
+  return (await shop.run("admin", "up", { onCall })).text;
+}
+
 test.serial(
   "up: rollback --data returns the files that it has sent, also after a kill",
   async (t) => {
     await using shop = await SharedCluster.up();
-    await shop.must("admin", "node update --availability active m1");
-    await keepArchives(shop, ["version 1", "version 2"]);
-    const sent = (): string | undefined => {
-      const { source } = shop.container("shop_web")!.mounts[0]!;
-      return /version \d/.exec(
-        shop.scene.volumesOn(shop.scene.hostOf("shop_web")).get(source)!.data,
-      )?.[0];
-    };
-    shop.write({
-      web: plain({ user: "0:0", volumes: ["./conf:/conf"], "x-skein": { history: "1d" } }),
-    });
-    shop.writeFile("shop/conf/app", "version 1");
-    await shop.must("admin", "up");
-    shop.writeFile("shop/conf/app", "version 2");
-    const onCall = async (): Promise<void> => {
-      if (sent() === "version 2") throw new OperationalError("failedPrecondition", "killed");
-    };
-    t.regex((await shop.run("admin", "up", { onCall })).text, /killed/);
+    t.regex(await killAfterFiles(shop), /killed/);
 
     for (let round = 0; round < 2; round++) {
       await shop.must("admin", "up --take-lock");
-      t.is(sent(), "version 2");
+      t.is(sentVersion(shop), "version 2");
       await shop.must("admin", ROLLBACK);
-      t.is(sent(), "version 1");
+      t.is(sentVersion(shop), "version 1");
     }
+  },
+);
+
+test.serial(
+  "up: rollback --data keeps the writes since a kill of hours ago, and names its files",
+  async (t) => {
+    await using shop = await SharedCluster.up();
+    t.regex(await killAfterFiles(shop), /killed/);
+    for (const { process } of shop.cluster.machines) process!.clock.stepWall(7_200_000);
+    await shop.cluster.sim.advance(15_000);
+    await shop.must("admin", "up --take-lock");
+
+    t.regex(await shop.must("admin", ROLLBACK), /Unreleased .*volume restore \S+ --at /);
+
+    t.is(sentVersion(shop), "version 2");
   },
 );
