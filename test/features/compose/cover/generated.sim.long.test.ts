@@ -2,7 +2,7 @@ import test from "ava";
 import * as fc from "fast-check";
 import { Mount_Type } from "../../../../src/model/generated/types.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../../src/model/task/directories.ts";
-import { IMAGES, plain } from "../../../manager/access/shared-cluster.ts";
+import { IMAGES, plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
 import { commitSeed } from "../../../random-runs/first-seed.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
 
@@ -60,6 +60,17 @@ const EXAMPLES = [
   { web: plain({ volumes: ["aa:/m0"] }), worker: plain({ volumes: ["aa:/m0"], ...GLOBAL }) },
 ];
 
+/** A global service may have created a job's volume on every node before its first run. Follows the advice for that. */
+async function chooseAmongCopies(shop: SharedCluster): Promise<void> {
+  const { text } = await shop.run("admin", "up --plan");
+  const [, nodeName = "m1"] = /has its data on (\w+)/.exec(text) ?? [];
+  for (const name of ["shop_aa", "shop_bb"]) {
+    const copies = (await shop.scene.volume(name))?.copies ?? [];
+    if (text.includes(`${name} has its data on`) && copies.every(({ role }) => role === "other"))
+      await shop.must("admin", `volume choose --yes ${name} ${nodeName}`);
+  }
+}
+
 for (const [at, services] of [
   ...(await fc.sample(project, { seed, numRuns: 30 })),
   ...EXAMPLES,
@@ -83,8 +94,8 @@ for (const [at, services] of [
           const home = directoriesOf(spec.task).find((each) => isInside(path ?? "", each.path));
           const name = home?.name ?? mount.source.replace("{{.Task.Slot}}", "1");
           const volume = path === undefined ? await shop.scene.volume(name) : undefined;
-          // A job that has not run has written nothing.
-          if (spec.replicatedJob && !volume?.copies.length) continue;
+          // A job that has not run has written nothing. A reader's empty copies are no home.
+          if (spec.replicatedJob && !volume?.copies.some(({ role }) => role === "home")) continue;
           if (volume?.standby?.state === "current" && !spec.global) continue;
           const isNamedIn = (text: string) =>
             [name, path, mount.target].some((each) => each && text.includes(each));
@@ -103,6 +114,7 @@ for (const [at, services] of [
       if (risks.length === 0) t.deepEqual(awayIn(report), []);
       if (!printed.includes("no standby or history of"))
         t.deepEqual(awayIn(report), [], JSON.stringify(risks));
+      await chooseAmongCopies(shop);
       t.notRegex(await shop.must("admin", "up"), /Updating|Copying/);
     },
   );
