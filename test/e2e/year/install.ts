@@ -18,13 +18,18 @@ const IMAGES = {
   "caddy:2": CADDY_IMAGES.current,
 };
 
+/** A step's log must have the lines from before a reboot. */
+const KEEP_JOURNAL = `sed -i s/volatile/persistent/ etc/systemd/journald.conf
+systemctl --quiet --root=. add-wants sysinit.target systemd-journal-flush.service`;
+
 /** Starts three hosts without Skein, and a laptop. */
 export function rentHosts(node: string): Promise<HostsScene> {
   return HostsScene.up({
     count: HOSTS,
     isFresh: true,
     node,
-    equip: (host) => addDisk(host).then(() => trustRegistry(host.record.slot)),
+    equip: (host) =>
+      addDisk(host).then(() => `${trustRegistry(host.record.slot)}\n${KEEP_JOURNAL}`),
   });
 }
 
