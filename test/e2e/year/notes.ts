@@ -85,6 +85,7 @@ export async function withNotes(step: Step, work: (notes: Notes) => Promise<void
     // `down -v` keeps a directory's data, and an adoption leaves the original of an anonymous volume.
     await notes.sh(`docker compose down; ${notes.handBack} || true
       docker compose down -v; skein down -v --yes; rm -f files/log
+      skein volume ls -q | grep ^notes_files | xargs -r skein volume rm --yes
       docker volume ls -q -f dangling=true | grep -xE '[0-9a-f]{64}' | xargs -r docker volume rm`);
   }
 }
