@@ -54,6 +54,8 @@ export class SimPools {
   bootCount = 0;
   checkMs = 1_000;
   digestMs = 1_000;
+  /** The time to write a snapshot that has arrived. */
+  syncMs = 0;
   /** The space that each point takes, beyond its data. */
   pointBytes = 0;
   /** The time to send a point to another pool, beyond that for its data. */
@@ -196,6 +198,7 @@ export class SimPools {
         const parsed = await parseStream<SnapshotStream>(stream).finally(() =>
           this.receivingIds.delete(id),
         );
+        if (this.syncMs > 0) await request(signal, () => undefined, this.syncMs);
         await step(signal, () => receiveSnapshot(this.#pool(id), snapshot, parsed));
       },
     };

@@ -26,6 +26,7 @@ import { followCompactionSettings } from "./compaction-settings.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
 import { healthCalls } from "./health.ts";
 import { writeInitialObjects } from "./initial-objects.ts";
+import { shedSessions } from "../../manager/dispatcher/shed-sessions.ts";
 import { LeaderLink } from "./leader-link.ts";
 import { withQuorumAdvice } from "./silent-managers.ts";
 import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps.ts";
@@ -108,6 +109,7 @@ export class Manager {
   readonly #demotions: Demotions;
   readonly #raftMetrics = new RaftMetrics();
   readonly #storeMetrics: StoreMetrics;
+  readonly #shutdown = new AbortController();
   /** True until a forced cluster has demoted the former managers in the store. */
   #mustDemoteOthers: boolean;
 
@@ -120,7 +122,8 @@ export class Manager {
     this.#demotions = new Demotions({ store, clock, isLeader: () => raft.leading });
     this.#storeMetrics = new StoreMetrics(store);
     this.history = this.#services.history;
-    this.routes = [...this.#services.routes, ...(this.history?.peerRoutes ?? [])];
+    const routes = shedSessions(this.#services.routes, () => !raft.leading, this.#shutdown.signal);
+    this.routes = [...routes, ...(this.history?.peerRoutes ?? [])];
     this.images = this.#services.images;
     this.tokens = new TokenChecker({ store, clock, barrier: (signal) => raft.readIndex(signal) });
   }
@@ -177,6 +180,11 @@ export class Manager {
   /** Prepares for a stop: transfers the leadership if this manager has it. Logs failures. */
   transferLeadership(): Promise<void> {
     return this.#services.leadership.resign();
+  }
+
+  /** Sends other nodes' agents to another manager. Call it when the host begins to shut down. */
+  shedSessions(): void {
+    this.#shutdown.abort();
   }
 
   /** Resolves once a majority has confirmed a leader after this call. Waits until `signal` aborts. */

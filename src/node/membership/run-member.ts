@@ -108,7 +108,10 @@ function runMemberAgent(
     onStarted: (shutDown, prolongLeases) => {
       member.prolongLeases = prolongLeases;
       const transferLeadership = async (): Promise<void> => member.manager?.transferLeadership();
-      member.shutDown = (host) => shutDown({ ...host, transferLeadership });
+      member.shutDown = (host) => {
+        member.manager?.shedSessions();
+        return shutDown({ ...host, transferLeadership });
+      };
     },
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),

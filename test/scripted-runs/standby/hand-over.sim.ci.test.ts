@@ -61,6 +61,32 @@ test.serial("hand-over: it does not wait for a container without mounts to stop"
   t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
 });
 
+test.serial(
+  "hand-over: a standby that reaches the leader through the home gets the last round",
+  async (t) => {
+    const onlyM2AndW1 = async (volumes: VolumeScene): Promise<void> => {
+      await volumes.setAvailability("m2", NodeSpec_Availability.ACTIVE);
+      for (const host of ["w2", "w3"])
+        await volumes.setAvailability(host, NodeSpec_Availability.PAUSE);
+    };
+    const scene = await Scene.up(databaseSpec("auto"), onlyM2AndW1, 3);
+    const { volumes } = scene;
+    const { cluster } = volumes;
+    if (scene.home !== "m2") await volumes.move("data", "m2");
+    cluster.network.links.partition(["w1"], ["m1", "m3"]);
+    await scene.advance(30_000);
+    cluster.network.links.heal();
+    scene.machine("w1").engine.pools.syncMs = 2_000;
+    await scene.advance(30_000);
+    t.deepEqual([scene.home, cluster.leader?.name], ["m2", "m1"]);
+
+    await shutDown(cluster, scene.machine("m2"));
+    await scene.advance(10_000);
+
+    t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [["w1"], []]);
+  },
+);
+
 test.serial("hand-over: without the last round, a reboot gets three minutes", async (t) => {
   const scene = await Scene.up();
   const { home, volumes } = scene;
