@@ -2,7 +2,7 @@ import test from "ava";
 import { roomForPoint } from "../../../src/features/standby/core/budget.ts";
 import { missingCopies } from "../../../src/features/standby/core/point-copies.ts";
 import { pointId } from "../../../src/features/standby/core/points.ts";
-import { makePoint, type Point } from "../../../src/model/generated/types.ts";
+import { makePoint, type DataLoss, type Point } from "../../../src/model/generated/types.ts";
 
 const GIB = 2 ** 30;
 const POLICY = { keepMs: 3_600_000, budgetBytes: 0, mayShorten: true };
@@ -41,12 +41,13 @@ test("point copies: the point before a rewind is not sent as its difference from
     { role: "home", points: [earlier, before, after] },
     { role: "standby", points: [earlier, after] },
   ] as const;
-  const baseAfter = (cause: string): Point | undefined => {
+  const baseAfter = (cause: DataLoss["cause"]): Point | undefined => {
     const losses = [{ cause, fromMs: 0, toMs: 80 * 60_000 }];
     return missingCopies(pools, { policy: POLICY, losses }, 100 * 60_000, () => true)[0]?.bases[0];
   };
 
-  t.deepEqual(["rewind", "restore", "failover"].map(baseAfter), [earlier, earlier, after]);
+  const causes = ["rewind", "restore", "failover"] as const;
+  t.deepEqual(causes.map(baseAfter), [earlier, earlier, after]);
 });
 
 test("point copies: only a spared point may exceed the budget, and none half of the host's free space", (t) => {
