@@ -17,7 +17,8 @@ const SITE_SHARE = 0.6;
 const SETTLE_MS = 300_000;
 const STEADY_MS = 3000;
 const RETRY_MS = 15_000;
-const MAX_ATTEMPTS = 4;
+/** The largest volume may have to leave its pool, enter another and reach its standby, in 100 s each. */
+const INSIST_MS = 400_000;
 
 /** Runs the real commands on projects with standbys, under faults, while clients write. */
 export async function projects(run: SimRun): Promise<void> {
@@ -76,10 +77,10 @@ async function insist(
   checkout: Checkout,
   line: string,
 ): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
+  for (const endMs = sim.nowMs + INSIST_MS; ;) {
     const { status, output } = await laptop.run(checkout, line);
     if (status === 0) return;
-    if (attempt === MAX_ATTEMPTS)
+    if (sim.nowMs > endMs)
       sim.fail(new Error(`"skein ${line}" keeps failing: ${output.replaceAll("\n", " ")}`));
     await sim.advance(RETRY_MS);
   }
