@@ -1,5 +1,6 @@
 import type { LostRun, Release } from "../../../model/generated/types.ts";
 import { dueRuns } from "../../../model/projects/due-runs.ts";
+import { hasSucceeded } from "../../../model/projects/releases.ts";
 import { timestampMs, pointTimeText } from "../../../model/time.ts";
 import { lostRunsOf } from "../../volumes/core/lost-runs.ts";
 import type { Finding, Situation } from "../situation.ts";
@@ -28,7 +29,9 @@ export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
 
 /** True if the code has gone back at least as far as the data. */
 function isRolledBack(releases: readonly Release[], { fromMs }: LostRun): boolean {
-  const restored = releases.at(-1)?.restored ?? 0;
+  // A later release updates a job's dependents only after it has run the job again.
+  const restored =
+    releases.findLast((each) => each.restored > 0 || hasSucceeded(each))?.restored ?? 0;
   const target = releases.find(({ number }) => number === restored);
   // This point is taken after the start of the target, but before its jobs.
   const before = releases.find(({ number }) => number === restored - 1)?.point;

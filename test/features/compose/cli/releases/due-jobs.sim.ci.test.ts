@@ -37,6 +37,27 @@ test.serial(
   },
 );
 
+test.serial(
+  "due jobs: none after rollback --data, while the next up has not reached its job",
+  async (t) => {
+    await using shop = await openShop();
+    write(shop, "2");
+    await shop.must("admin", "up");
+    await shop.must("admin", "rollback --data --yes");
+    const db = plain({
+      environment: { V: "3" },
+      volumes: ["db:/db"],
+      "x-skein": { standby: "auto" },
+    });
+    write(shop, "3", { more: { db } });
+
+    await shop.run("admin", "up", { onCall: killedAfter("/UpdateService") });
+
+    t.is(dataOf(shop), "V=1;order;");
+    t.deepEqual(await dueTitles(shop), []);
+  },
+);
+
 test.serial("due jobs: a failover right after a migration keeps it", async (t) => {
   await using shop = await openShop();
   write(shop, "2");
