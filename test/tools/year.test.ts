@@ -1,6 +1,5 @@
 import test from "ava";
 import { makeHistoryStatus } from "../../src/model/generated/types.ts";
-import { isExcused, untilServing } from "../e2e/year/absences.ts";
 import { falseAlarms, openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
 import { costsOf, excessFailures } from "../e2e/year/costs.ts";
@@ -8,7 +7,6 @@ import { EVENTS, busyEventsNamed, scheduleOf } from "../e2e/year/events/list.ts"
 import { SITES, type Evidence, type Visit } from "../e2e/year/evidence.ts";
 import { tableOf } from "../e2e/year/table.ts";
 import {
-  ABSENCE,
   ALERT,
   BUSY,
   DEPLOYMENT,
@@ -315,27 +313,6 @@ test("year: an alert that is still open need not be posted again", (t) => {
   t.deepEqual(judge({ ...SHORT, alerts: [], openAlerts: openAlerts(posts, 0) }), []);
 });
 
-test("year: an absence excuses its host until that serves again, for at most a minute more", (t) => {
-  const visits = VISITS.map((visit, id) => ({
-    ...visit,
-    host: "h3",
-    site: id < 80 ? SITES.web : SITES.uploads,
-  }));
-  const absence = untilServing(ABSENCE, visits);
-  const excused = visits.filter((visit) => isExcused(visit, [absence]));
-
-  t.deepEqual([excused[0]?.id, excused.at(-1)?.id], [19, 80]);
-  t.false(isExcused(VISITS[30]!, [absence]));
-  t.is(untilServing(ABSENCE, []).endMs, 130_000);
-});
-
-test("year: a host serves again with its first good answer, however long that request waited", (t) => {
-  const waited = { ...VISITS[71]!, host: "h3", endMs: 76_000 };
-  const visits = [waited, { ...waited, site: SITES.uploads }];
-
-  t.is(untilServing(ABSENCE, visits).endMs, 76_000);
-});
-
 test("year: only points near their budget may be thinned out, but not the last release's", (t) => {
   const findingsWith = (bytes: number, keepsRelease: boolean): number => {
     const history = makeHistoryStatus({ bytes, budgetBytes: 100 });
@@ -356,13 +333,6 @@ test("year: one unlisted pool may stay, but only while points are copied", (t) =
   };
 
   t.deepEqual([findingsWith(0, 1), findingsWith(3, 1), findingsWith(3, 2)], [1, 0, 1]);
-});
-
-test("year: a drain excuses only refused connections", (t) => {
-  const excuses = (error: string): boolean =>
-    isExcused({ ...VISITS[30]!, host: "h3", error }, [{ ...ABSENCE, isDrain: true }]);
-
-  t.deepEqual(["connect ECONNREFUSED", "502", "socket hang up"].map(excuses), [true, false, false]);
 });
 
 for (const [fault, change, finding] of FAULTS)
