@@ -15,7 +15,7 @@ export const restoreCommand = defineCommand({
   details:
     "With a time in --at, uses the nearest earlier point or backup, and prints which. Otherwise it uses a backup. " +
     "Services keep running during the download, and then restart on the restored data. Their former " +
-    "data is kept as VOLUME.replaced-ID. Volumes that are named together and share a service change together.",
+    "data is kept as VOLUME.replaced-ID. Volumes that are named together change together.",
   examples: [
     [
       "skein volume restore db --at 14:02",
@@ -65,6 +65,7 @@ export const restoreCommand = defineCommand({
       { ...request, dryRun: dryRun || mustAsk },
       { mayAsk: mustAsk },
     );
+    if (!lost) checkComplete(outcome);
     const hasNotes = (mustAsk || dryRun) && !lost && newName === "";
     const withNewer = hasNotes ? await printRestoreNotes(context, outcome) : [];
     if (mustAsk && outcome.planned.length > 0) {
@@ -88,7 +89,7 @@ export const restoreCommand = defineCommand({
         // For a leader that does not know the field above.
         atMs: Math.max(...shown.map(([, { timeMs }]) => timeMs)),
       });
-      outcome = { ...restored, failed: [...(lost ? outcome.failed : []), ...restored.failed] };
+      outcome = { ...restored, failed: [...outcome.failed, ...restored.failed] };
     }
     checkComplete(outcome);
     if (outcome.planned.length === 0) context.stdout.write("No volume needs a restore.\n");

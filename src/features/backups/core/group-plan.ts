@@ -63,6 +63,20 @@ export function planOn(
   return uses.ok ? ok({ ...draft, items }) : uses;
 }
 
+/** Returns one plan for each node. */
+export function joinedByNode(plans: readonly GroupPlan[]): readonly GroupPlan[] {
+  const joined = new Map<string, GroupPlan>();
+  for (const { items, names, target } of plans) {
+    const earlier = joined.get(target.id) ?? { items: [], names: [] };
+    joined.set(target.id, {
+      items: [...earlier.items, ...items],
+      names: [...earlier.names, ...names],
+      target,
+    });
+  }
+  return [...joined.values()];
+}
+
 function hasSoundPool(view: VolumeView, name: string, target: Node): boolean {
   const home = currentHome(view, name);
   return (

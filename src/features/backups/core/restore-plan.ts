@@ -4,7 +4,7 @@ import { isUp } from "../../../model/node/condition.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
-import { laterCopyOf } from "../../../manager/volumes/core/backup-advice.ts";
+import { isLost, laterCopyOf } from "../../../manager/volumes/core/backup-advice.ts";
 import { directoryPath } from "../../../manager/volumes/core/directories.ts";
 import {
   currentHome,
@@ -42,6 +42,22 @@ export function dataGroupsOf(view: VolumeView, names: readonly string[]): readon
     groups.push({ names: [...members], services: [...services] });
   }
   return groups;
+}
+
+/**
+ * Orders the groups of a restore. Those that may be in use change together, and first. Each lost one
+ * has its own turn, so that its node is chosen with the earlier ones in place.
+ */
+export function turnsOf(
+  view: VolumeView,
+  names: readonly string[],
+): readonly (readonly DataGroup[])[] {
+  const groups = dataGroupsOf(view, names);
+  const lost = groups.filter((group) =>
+    group.names.every((name) => !names.includes(name) || isLost(view, name)),
+  );
+  const others = groups.filter((group) => !lost.includes(group));
+  return [others, ...lost.map((group) => [group])].filter((turn) => turn.length > 0);
 }
 
 function tiesOf(view: VolumeView, service: Service): readonly DataGroup[] {
@@ -109,7 +125,7 @@ export function restartedServices(
   return [...new Set(running.map(({ service }) => service.spec.annotations.name))];
 }
 
-/** Groups are restored in turn, so a member with old data would rejoin peers that still have the new. */
+/** Points and backups are restored in turn, so a member with old data would rejoin peers that still have the new. */
 export function runningPeersProblem(
   view: VolumeView,
   names: readonly string[],

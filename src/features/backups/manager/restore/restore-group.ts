@@ -12,7 +12,7 @@ import {
   type VolumeHold,
 } from "../../../../model/generated/types.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
-import { childController, withDeadline } from "../../../../system/async/deadline.ts";
+import { childController, unlessAborted, withDeadline } from "../../../../system/async/deadline.ts";
 import { newId } from "../../../../system/entropy.ts";
 import { homeOn } from "../../../../manager/volumes/core/homes.ts";
 import { identityOn } from "../../../../manager/volumes/core/identity.ts";
@@ -28,79 +28,115 @@ import {
 } from "../../../../manager/volumes/locks.ts";
 import { putHome, volumeView, VOLUME_HOMES } from "../../../../manager/volumes/volume-records.ts";
 import type { OpenHistory } from "../../../volumes/manager/volume-history.ts";
-import { usesToStop, type GroupPlan } from "../../core/group-plan.ts";
+import { joinedByNode, usesToStop, type GroupPlan } from "../../core/group-plan.ts";
 import { backupsLock } from "../upkeep.ts";
 import type { RestoreCall } from "./plan-group.ts";
 
 const INVENTORY_MS = 30_000;
 
-/** The node downloads everything while the tasks still run. They stop only for the renames. */
+/** One node's share of a restore. */
+interface Part extends GroupPlan {
+  readonly lock: VolumeHold;
+  readonly download: PromiseWithResolvers<void>;
+}
+
+/**
+ * The nodes download everything while the tasks still run. Then all tasks stop before the first rename:
+ * a service that ran beside restored data could confirm a write that the next rename drops.
+ */
 export function restoreGroup(
   call: RestoreCall,
-  plan: GroupPlan,
+  plans: readonly GroupPlan[],
   openHistory: OpenHistory,
 ): Promise<void> {
-  const { locks, relay, entropy, log, report } = call;
-  const { items, names, target } = plan;
-  const hostname = displayName(target);
-  const lock = { id: newId(entropy), activity: `restored on ${hostname}` };
+  const { locks, entropy, request } = call;
+  const parts = joinedByNode(plans).map((plan) => ({
+    ...plan,
+    lock: { id: newId(entropy), activity: `restored on ${displayName(plan.target)}` },
+    download: Promise.withResolvers<void>(),
+  }));
   const { controller, release } = childController(call.signal);
+  const inner = { ...call, signal: controller.signal };
+  let isPermitted = false;
+  const permit = async (): Promise<void> => {
+    await Promise.all(parts.map(({ download }) => download.promise));
+    await stopTasks(inner, parts, openHistory);
+    // From here on, neither a client that disconnects nor a failing node may leave the other services stopped.
+    release();
+    isPermitted = true;
+  };
+  const restore = async (): Promise<void> => {
+    const permitted = permit();
+    const failures: unknown[] = [];
+    const fail = (error: unknown): void => {
+      failures.push(error);
+      if (!isPermitted) controller.abort(error);
+    };
+    await Promise.all(parts.map((part) => restorePart(inner, part, permitted).catch(fail)));
+    if (failures.length > 0) throw failures[0];
+  };
+  const names = parts.flatMap((part) => part.names);
+  const sources = (request.newName === "" ? names : request.names).map(backupsLock);
+  return locks.whileLocked([...names, ...sources], call.signal, restore).finally(release);
+}
+
+async function stopTasks(
+  call: RestoreCall,
+  parts: readonly Part[],
+  openHistory: OpenHistory,
+): Promise<void> {
+  const names = parts.flatMap((part) => part.names);
+  await call.update((tx) => parts.forEach((part) => begin(tx, call, part)));
+  call.report({ step: "switching", name: names.join(", ") });
+  for (const part of parts) await untilStopped(call, part.target, part.names);
+  if (call.store.view((tx) => names.some((name) => isInPool(tx, name))))
+    await (await openHistory()).keepBeforeRestore(call, names);
+}
+
+async function restorePart(call: RestoreCall, part: Part, permitted: Promise<void>): Promise<void> {
+  const { relay, log, report, signal } = call;
+  const { items, names, target, lock } = part;
   /** The node reads this once its downloads are complete. */
   async function* permission(): AsyncGenerator<VolumeChunk> {
-    await call.update((tx) => begin(tx, call, plan, lock));
-    report({ step: "switching", name: names.join(", ") });
-    await untilStopped(call, target, names);
-    if (call.store.view((tx) => names.some((name) => isInPool(tx, name))))
-      await (await openHistory()).keepBeforeRestore(call, names);
-    // From here on, a client that disconnects must not leave the services stopped.
-    release();
+    part.download.resolve();
+    await unlessAborted(permitted, signal);
     yield makeVolumeChunk({ isEnd: true });
   }
-  const restore = async (): Promise<void> => {
-    const order = { names, backup: makeBackupOrder({ restores: items }) };
-    const written = new Map<string, VolumeFacts>();
-    for await (const { backup, facts } of relay.stream(
-      target,
-      { action: "restore", ...order },
-      controller.signal,
-      permission(),
-    )) {
-      if (backup)
-        report({
-          step: "copying",
-          name: backup.name,
-          doneBytes: backup.doneBytes,
-          totalBytes: backup.totalBytes,
-        });
-      if (facts && names.includes(facts.name)) written.set(facts.name, facts);
+  const order = { action: "restore" as const, names, backup: makeBackupOrder({ restores: items }) };
+  const written = new Map<string, VolumeFacts>();
+  for await (const { backup, facts } of relay.stream(target, order, signal, permission())) {
+    if (backup) {
+      const { name, doneBytes, totalBytes } = backup;
+      report({ step: "copying", name, doneBytes, totalBytes });
     }
-    await untilReported({ ...call, signal: controller.signal }, plan, written);
-    await call.update((tx) => {
-      const node = tx.nodes.get(target.id) ?? notFound("node", target.id);
-      for (const name of names) {
-        checkLock(tx, name, lock);
-        if (written.has(name)) changeHome(tx, call, name, node);
-        // An inner directory that is younger than the backup starts empty.
-        else putHome(tx, { ...homeOn(volumeView(tx), name, node), hold: undefined });
-      }
-      if (call.request.newName === "") recordLosses(tx, plan, call.clock.wallMs());
-    });
-    log.info("restored volumes", { volume: names.join(", "), nodeId: target.id });
-    for (const item of items) {
-      const { name, snapshot } = item;
-      const message = call.store.view((tx) => poolWarning(tx, item));
-      const keptAs = written.get(name)?.keptAs ?? "";
-      report({ step: "restored", name, snapshot, hostname, keptAs, message });
+    if (facts && names.includes(facts.name)) written.set(facts.name, facts);
+  }
+  await untilReported(call, part, written);
+  await call.update((tx) => {
+    const node = tx.nodes.get(target.id) ?? notFound("node", target.id);
+    for (const name of names) {
+      checkLock(tx, name, lock);
+      if (written.has(name)) changeHome(tx, call, name, node);
+      // An inner directory that is younger than the backup starts empty.
+      else putHome(tx, { ...homeOn(volumeView(tx), name, node), hold: undefined });
     }
-  };
-  const sources = (call.request.newName === "" ? names : call.request.names).map(backupsLock);
-  return locks.whileLocked([...names, ...sources], call.signal, restore).finally(release);
+    if (call.request.newName === "") recordLosses(tx, part, call.clock.wallMs());
+  });
+  log.info("restored volumes", { volume: names.join(", "), nodeId: target.id });
+  for (const item of items) {
+    const { name, snapshot } = item;
+    const message = call.store.view((tx) => poolWarning(tx, item));
+    const keptAs = written.get(name)?.keptAs ?? "";
+    report({ step: "restored", name, snapshot, hostname: displayName(target), keptAs, message });
+  }
 }
 
 function recordLosses(tx: WriteTx, { items, names }: GroupPlan, nowMs: number): void {
   for (const home of names.flatMap((name) => VOLUME_HOMES.get(tx, name) ?? [])) {
     // An inner directory has no item of its own.
-    const item = items.find(({ name }) => name === home.name) ?? items[0];
+    const item =
+      items.find(({ name }) => name === home.name) ??
+      items.find(({ inner }) => Object.hasOwn(inner, home.name));
     VOLUME_HOMES.put(tx, home.name, withLoss(home, "restore", item?.snapshot?.timeMs ?? 0, nowMs));
   }
 }
@@ -114,7 +150,7 @@ function isInPool(tx: ReadTx, name: string): boolean {
   return poolOn(volumeView(tx), VOLUME_HOMES.get(tx, name)?.nodeId ?? "", name) !== "";
 }
 
-function begin(tx: WriteTx, call: RestoreCall, plan: GroupPlan, lock: VolumeHold): void {
+function begin(tx: WriteTx, call: RestoreCall, { lock, ...plan }: Part): void {
   const running = orPrecondition(usesToStop(volumeView(tx), call.request, plan));
   for (const name of plan.names) {
     if (running.some((use) => use.name === name)) recordHome(tx, name, plan.target, running);

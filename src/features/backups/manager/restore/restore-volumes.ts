@@ -13,11 +13,14 @@ import { withDeadline } from "../../../../system/async/deadline.ts";
 import { returnedHost } from "../../../../manager/volumes/core/identity.ts";
 import { inventoryProblem } from "../../../../manager/volumes/core/problems.ts";
 import {
-  dataGroupsOf,
   innerDirectories,
   runningPeersProblem,
   survivorProblem,
+  turnsOf,
+  type DataGroup,
 } from "../../core/restore-plan.ts";
+import type { GroupPlan } from "../../core/group-plan.ts";
+import type { ChosenBackup } from "../../core/instants.ts";
 import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../../../manager/volumes/backup-records.ts";
 import { untilStored, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
@@ -39,7 +42,7 @@ export interface RestoreCommand extends CommandCall {
   readonly openHistory: OpenHistory;
 }
 
-/** A group that fails is reported, and does not keep the others from being restored. */
+/** A turn that fails is reported, and does not keep the later ones from being restored. */
 export async function restoreVolumes(
   command: RestoreCommand,
   seams: BackupSeams,
@@ -50,10 +53,12 @@ export async function restoreVolumes(
   const history = request.usePoints ? await openHistory() : undefined;
   store.view((tx) => checkRequest(tx, request));
   const failed = new Set<string | undefined>();
-  let lastStep: string | undefined;
+  const restored = new Set<string | undefined>();
+  let isSwitching = false;
   const report: RestoreCall["report"] = (progress) => {
     if (progress.step === "failed") failed.add(progress.name);
-    if (progress.step !== "copying") lastStep = progress.step;
+    if (progress.step === "restored") restored.add(progress.name);
+    if (progress.step === "switching") isSwitching = true;
     onProgress(makeRestoreProgress(progress));
   };
   const call = { ...command, seams, request, report };
@@ -66,18 +71,23 @@ export async function restoreVolumes(
   // Volumes that are named together may be one database.
   if (history && points.length > 0 && failed.size === 0) await restorePoints(call, history, points);
   const names = request.lost || failed.size === 0 ? backups.map(({ name }) => name) : [];
-  for (const group of store.view((tx) => dataGroupsOf(volumeView(tx), names))) {
-    const own = backups.filter(({ name }) => group.names.includes(name));
+  const backupsOf = (group: DataGroup): readonly ChosenBackup[] =>
+    backups.filter(({ name }) => group.names.includes(name));
+  for (const groups of store.view((tx) => turnsOf(volumeView(tx), names))) {
+    isSwitching = false;
     try {
-      const plan = await planGroup(call, own, group);
-      if (!request.dryRun) await restoreGroup(call, plan, openHistory);
+      const plans: GroupPlan[] = [];
+      for (const group of groups) plans.push(await planGroup(call, backupsOf(group), group));
+      if (!request.dryRun) await restoreGroup(call, plans, openHistory);
     } catch (error) {
       if (signal.aborted || !(error instanceof OperationalError)) throw error;
-      const advice =
-        lastStep === "switching" ? ". Its tasks may wait until you repeat the command" : "";
+      const advice = isSwitching ? ". Its tasks may wait until you repeat the command" : "";
       report({
         step: "failed",
-        name: own.map(({ name }) => name).join(", "),
+        name: groups
+          .flatMap(backupsOf)
+          .flatMap(({ name }) => (restored.has(name) ? [] : name))
+          .join(", "),
         message: error.message + advice,
       });
     }
