@@ -50,10 +50,10 @@ export function restoreGroup(
   openHistory: OpenHistory,
 ): Promise<void> {
   const { locks, entropy, request } = call;
-  const parts = joinedByNode(plans).map((plan) => ({
+  const parts = joinedByNode(plans).map((plan): Part => ({
     ...plan,
     lock: { id: newId(entropy), activity: `restored on ${displayName(plan.target)}` },
-    download: Promise.withResolvers<void>(),
+    download: Promise.withResolvers(),
   }));
   const { controller, release } = childController(call.signal);
   const inner = { ...call, signal: controller.signal };
