@@ -36,7 +36,7 @@ async function copy(
       yield chunk;
     }
   }
-  await to.points.store.receive(to.id, transfer, stream(), signal);
+  await to.points.receive(to.id, transfer, stream(), signal);
   return bytes;
 }
 
@@ -166,3 +166,31 @@ rigTest(
     }
   },
 );
+
+for (const [kind, mib] of Object.entries({ "is given up": 120, "takes 60 % of the budget": 60 }))
+  rigTest(`point copies: one that ${kind} displaces none of the target's points`, async (t) => {
+    const budgetBytes = 100 * MIB;
+    const [source, target] = [await PointPool.create(t), await PointPool.create(t)];
+    const data = await source.addVolume();
+    const rewrite = `head -c ${mib}M /dev/urandom > table`;
+    const earlier = await shellIn(data, rewrite).then(() => source.add());
+    await shellIn(data, rewrite);
+    const own: Point[] = [];
+    for (const at of [1, 2, 3])
+      own.push(await shellIn(data, overwrite(at)).then(() => commonPoint(source, target)));
+    await target.trim(budgetBytes);
+
+    const isCopied = await copy([source, target], earlier, own[0], async (bytes) => {
+      if (bytes <= budgetBytes) return;
+      await run(["sync", "-f", target.file.mountPoint]);
+      await target.trim(budgetBytes);
+      throw new Error("it does not fit");
+    }).then(Boolean, () => false);
+    await target.trim(budgetBytes);
+
+    t.is(isCopied, mib * MIB < budgetBytes);
+    t.deepEqual(
+      (await target.list()).map(({ id }) => id),
+      (isCopied ? [earlier, ...own] : own).map(({ id }) => id),
+    );
+  });

@@ -59,5 +59,17 @@ test("point copies: only a spared point may exceed the budget, and none half of 
   const roomOf = (isSpared: boolean, dataBytes = 0): number =>
     roomForPoint([pointOf(2)], usage, 0, { point: { ...pointOf(1), dataBytes }, isSpared }) / GIB;
 
-  t.deepEqual([roomOf(false), roomOf(true), roomOf(false, 1000 * GIB)], [1, 4, 4]);
+  t.true(roomOf(false) < 1);
+  t.deepEqual([roomOf(true), roomOf(false, 1000 * GIB)], [4, 4]);
+});
+
+test("point copies: only a small point may take the last 15 % of the budget", (t) => {
+  const host = { sizeBytes: 100 * GIB, freeBytes: 50 * GIB };
+  const roomAt = (usedBytes: number): number =>
+    roomForPoint([pointOf(2)], { usedBytes, dataBytes: 0, host }, 100, {
+      point: pointOf(1),
+      isSpared: false,
+    });
+
+  t.deepEqual([0, 50, 80, 90].map(roomAt), [85, 35, 15, 10]);
 });

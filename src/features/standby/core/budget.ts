@@ -5,6 +5,9 @@ import { spareBytesOf, type Space } from "./space.ts";
 /** A pool does not shrink for less. */
 const MIN_RETURNED_BYTES = 512 * 2 ** 20;
 
+/** The share of the budget that thinning keeps free. */
+const MARGIN_SHARE = 0.15;
+
 export interface PoolUsage {
   readonly usedBytes: number;
   /** The size of the present files. */
@@ -33,7 +36,10 @@ export function historySpace(
 
 /** Leaves room for the writes until the next measurement. `growthBytes` is the growth since the last one. */
 export function needsThinning({ bytes, budgetBytes }: HistorySpace, growthBytes: number): boolean {
-  const marginBytes = Math.min(budgetBytes * 0.15 + Math.max(0, growthBytes), budgetBytes / 2);
+  const marginBytes = Math.min(
+    budgetBytes * MARGIN_SHARE + Math.max(0, growthBytes),
+    budgetBytes / 2,
+  );
   return bytes + marginBytes > budgetBytes;
 }
 
@@ -53,5 +59,9 @@ export function roomForPoint(
   const hostBytes = affordable.budgetBytes - affordable.bytes;
   const { bytes, budgetBytes } = historySpace([...points, point], usage, chosenBytes);
   const droppedBytes = Math.max(0, point.dataBytes - usage.usedBytes);
-  return isSpared ? hostBytes : Math.min(hostBytes, budgetBytes - bytes + droppedBytes);
+  const freeBytes = budgetBytes - bytes + droppedBytes;
+  const marginBytes = Math.floor(budgetBytes * MARGIN_SHARE);
+  // Only a small point may take the margin: to free it again, thinning deletes other points first.
+  const ownBytes = Math.max(freeBytes - marginBytes, Math.min(freeBytes, marginBytes));
+  return isSpared ? hostBytes : Math.min(hostBytes, ownBytes);
 }

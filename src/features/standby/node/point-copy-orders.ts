@@ -50,7 +50,7 @@ async function receiveUpTo(call: PoolCall, maxBytes: number): Promise<boolean> {
   }
   try {
     const stream = betweenRounds({ ...call, signal }, limited());
-    await host.points.store.receive(pool.id, transferOf(call), stream, signal);
+    await host.points.receive(pool.id, transferOf(call), stream, signal);
     return true;
   } catch (error) {
     if (bytes > maxBytes) return false;

@@ -59,6 +59,8 @@ export class PoolPoints {
   readonly #bytes = new Map<string, number>();
   /** By pool. A transfer keeps the space of its points in use. */
   readonly #transfers = new Map<string, AbortController>();
+  /** By pool. The part of an incomplete point that has arrived. */
+  readonly #arrivals = new Map<string, { bytes: number }>();
   /** By pool. */
   readonly #times = new Map<string, SteadyTime>();
 
@@ -109,6 +111,30 @@ export class PoolPoints {
     return { signal: controller.signal, release };
   }
 
+  /** The point counts against the budget only once it is complete, so that a failed transfer displaces no other. */
+  async receive(
+    poolId: string,
+    transfer: PointTransfer,
+    stream: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const arrival = { bytes: 0 };
+    async function* counted(): AsyncGenerator<Uint8Array> {
+      for await (const chunk of stream) {
+        arrival.bytes += chunk.length;
+        yield chunk;
+      }
+    }
+    this.#arrivals.set(poolId, arrival);
+    try {
+      await this.store.receive(poolId, transfer, counted(), signal);
+      // This growth says nothing about the next minute's.
+      this.#bytes.delete(poolId);
+    } finally {
+      if (this.#arrivals.get(poolId) === arrival) this.#arrivals.delete(poolId);
+    }
+  }
+
   /** Returns the time for `trim`. Call it before adding a point: after a start, it counts from the newest one. */
   async steadyMs(
     poolId: string,
@@ -134,12 +160,13 @@ export class PoolPoints {
     signal: AbortSignal,
   ): Promise<HistorySpace> {
     await this.#remove(poolId, (points) => expiredPoints(points, policy, nowMs), signal);
-    const measure = async (isExact: boolean): Promise<HistorySpace> =>
-      historySpace(
-        await this.store.list(poolId, signal),
-        await this.store.usage(poolId, isExact, signal),
-        policy.budgetBytes,
-      );
+    const measure = async (isExact: boolean): Promise<HistorySpace> => {
+      const points = await this.store.list(poolId, signal);
+      const arrivedBytes = this.#arrivals.get(poolId)?.bytes ?? 0;
+      const usage = await this.store.usage(poolId, isExact, signal);
+      const usedBytes = usage.usedBytes - arrivedBytes;
+      return historySpace(points, { ...usage, usedBytes }, policy.budgetBytes);
+    };
     let space = await measure(false);
     const earlierBytes = this.#bytes.get(poolId) ?? space.bytes;
     const hasSpare = sparePoint(await this.store.list(poolId, signal)) !== undefined;
