@@ -1,11 +1,16 @@
 import test from "ava";
-import { makeHistoryStatus } from "../../src/model/generated/types.ts";
+import {
+  makeHistoryStatus,
+  makeVolumeCopy,
+  makeVolumeSize,
+} from "../../src/model/generated/types.ts";
 import { falseAlarms, openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
 import { costsOf, excessFailures } from "../e2e/year/costs.ts";
 import { EVENTS, busyEventsNamed, scheduleOf } from "../e2e/year/events/list.ts";
 import { SITES, type Evidence, type Visit } from "../e2e/year/evidence.ts";
 import { tableOf } from "../e2e/year/table.ts";
+import { doomedPoints } from "../e2e/year/upkeep.ts";
 import {
   ALERT,
   BUSY,
@@ -322,6 +327,18 @@ test("year: only points near their budget may be thinned out, but not the last r
   };
 
   t.deepEqual([findingsWith(50, true), findingsWith(51, true), findingsWith(51, false)], [1, 0, 1]);
+});
+
+test("year: a point to copy is promised while the budget has room for the data", (t) => {
+  const points = FAILOVER.earlierPoints.map((each) => ({ ...each, isAwaited: true }));
+  const doomedWith = (bytes: number): readonly boolean[] => {
+    const history = makeHistoryStatus({ bytes: 40, budgetBytes: 100, awaited: 2 });
+    const copies = [makeVolumeCopy({ role: "home", size: makeVolumeSize({ bytes }) })];
+    const volumes = FAILOVER.survey.volumes.map((each) => ({ ...each, history, copies }));
+    return doomedPoints({ ...FAILOVER.survey, volumes, points }).map(({ isRelease }) => isRelease);
+  };
+
+  t.deepEqual([doomedWith(45), doomedWith(46)], [[], [false]]);
 });
 
 test("year: one unlisted pool may stay, but only while points are copied", (t) => {

@@ -71,6 +71,8 @@ export interface ListedPoint {
   /** Rounded up to a second. */
   readonly atMs: number;
   readonly isRelease: boolean;
+  /** Only a former pool has it. */
+  readonly isAwaited?: boolean;
 }
 
 /** Read from the host itself, to check what Skein lists. */

@@ -64,10 +64,14 @@ export class Laptop {
   }
 
   async points(): Promise<readonly ListedPoint[]> {
-    const rows = await this.#rows<{ Time: string; Release: string }>(
+    const rows = await this.#rows<{ Time: string; Release: string; Nodes: string }>(
       `volume history ${VOLUMES[0]}`,
     );
-    return rows.map(({ Time, Release }) => ({ atMs: Date.parse(Time), isRelease: Release !== "" }));
+    return rows.map(({ Time, Release, Nodes }) => ({
+      atMs: Date.parse(Time),
+      isRelease: Release !== "",
+      isAwaited: Nodes === "(to copy)",
+    }));
   }
 
   /** The standby may never get all of them, because each host keeps to its own budget. */

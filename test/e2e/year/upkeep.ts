@@ -4,6 +4,8 @@ import { PREVIEW_PREFIX, VOLUMES, type Evidence, type HostFacts, type Survey } f
 /** The manual promises each minute's point for an hour, and those of five releases. */
 const TIMED_POINT_MS = 3_600_000;
 const RELEASE_POINTS = 5;
+/** A host thins out its points above this share of their budget. */
+const FILLED_SHARE = 0.85;
 /** One is due each minute, but none during an outage. */
 const NEWEST_POINT_MS = 300_000;
 /** Half of the smallest host that people rent. */
@@ -21,10 +23,22 @@ export function promisedPoints({
   return isThinned ? points.filter(({ isRelease }) => isRelease).slice(-1) : points;
 }
 
-/** A new pool may thin out the points that it copies, while a former pool still lists them for a while. */
+/** A new pool may thin out or decline the points that it copies, while a former pool still lists them for a while. */
 export function doomedPoints(survey: Survey): Survey["points"] {
   const promised = promisedPoints(survey);
-  return copiesPoints(survey) ? survey.points.filter((each) => !promised.includes(each)) : [];
+  const lastRelease = survey.points.findLast(({ isRelease }) => isRelease);
+  return survey.points.filter(
+    (each) =>
+      (copiesPoints(survey) && !promised.includes(each)) ||
+      (each.isAwaited && each !== lastRelease && !hasRoomForData(survey)),
+  );
+}
+
+/** The difference across a rewind can be as large as the data. */
+function hasRoomForData({ volumes }: Survey): boolean {
+  const { history, copies = [] } = volumes.find(({ name }) => name === VOLUMES[0]) ?? {};
+  const dataBytes = copies.find(({ role }) => role === "home")?.size?.bytes ?? 0;
+  return !history || history.bytes + dataBytes <= FILLED_SHARE * history.budgetBytes;
 }
 
 function copiesPoints({ volumes }: Survey): boolean {
