@@ -59,7 +59,7 @@ test("point copies: only a spared point may exceed the budget, and none half of 
   const roomOf = (isSpared: boolean, dataBytes = 0): number =>
     roomForPoint([pointOf(2)], usage, 0, { point: { ...pointOf(1), dataBytes }, isSpared }) / GIB;
 
-  t.true(roomOf(false) < 1);
+  t.is(roomOf(false).toFixed(6), "0.700000");
   t.deepEqual([roomOf(true), roomOf(false, 1000 * GIB)], [4, 4]);
 });
 
