@@ -15,7 +15,7 @@ export const restoreCommand = defineCommand({
   details:
     "With a time in --at, uses the nearest earlier point or backup, and prints which. Otherwise it uses a backup. " +
     "Services keep running during the download, and then restart on the restored data. Their former " +
-    "data is kept as VOLUME.replaced-ID. Volumes that are named together change together.",
+    "data is kept as VOLUME.replaced-ID. Volumes that are named together change together, unless only some take a point.",
   examples: [
     [
       "skein volume restore db --at 14:02",
