@@ -1,10 +1,11 @@
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
+import type { CliEnvironment } from "../../../src/cli/cli-environment.ts";
 import { runSkein } from "../../../src/commands/program.ts";
 import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 import type { Channel } from "../../../src/system/rpc.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
-import { inProcessCli } from "../../cli/run-in-process.ts";
+import { inProcessCli, type RunOptions } from "../../cli/run-in-process.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 
 /** Turns of the event loop after which the client and the API only wait for the cluster. */
@@ -28,11 +29,7 @@ export async function runLine(
   } = {},
 ): Promise<string> {
   const { onQuestion, answer } = { answer: "y", ...options };
-  await using api = await ApiScene.managing();
-  const queue = new SerialQueue();
-  api.node.control = () => steppingChannel(cluster, queue);
   const cli = inProcessCli({
-    host: `unix://${api.socket}`,
     input: answer ?? "",
     columns: 500,
     isTerminal: options.isTerminal ?? false,
@@ -44,14 +41,48 @@ export async function runLine(
     onQuestion?.();
     return cli.ask!(prompt);
   };
-  const code = await runSkein(line.split(" ").slice(1), {
+  const code = await runClient(cluster, line.split(" ").slice(1), {
     ...unattended,
     streamInput,
     ...(answer !== undefined && { ask }),
   });
-  await untilSettled(queue);
   if (code !== 0) throw new Error(`${line}: ${cli.stderr.text}`);
   return cli.stdout.text + cli.stderr.text;
+}
+
+/** Like `runLine`, but `line` has no program name, and the result is "<exit code>: <output>". */
+export async function outcomeOf(
+  cluster: Pick<SimCluster, "sim" | "managers">,
+  line: string,
+  options: RunOptions,
+): Promise<string> {
+  const cli = inProcessCli(options);
+  const code = await runClient(cluster, line.split(" "), cli);
+  return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+}
+
+async function runClient(
+  cluster: Pick<SimCluster, "sim" | "managers">,
+  args: readonly string[],
+  cli: CliEnvironment,
+): Promise<number> {
+  const queue = new SerialQueue();
+  await using _ = { [Symbol.asyncDispose]: () => seal(queue) };
+  await using api = await ApiScene.managing();
+  api.node.control = () => steppingChannel(cluster, queue);
+  const env = { ...cli.env, SKEIN_HOST: `unix://${api.socket}` };
+  const code = await runSkein(args, { ...cli, env });
+  await untilSettled(queue);
+  return code;
+}
+
+/**
+ * Closing the API can cause calls, such as a lock's release. Those finish, and later ones never
+ * start: they would run the simulation while the test uses it.
+ */
+async function seal(queue: SerialQueue): Promise<void> {
+  await untilSettled(queue);
+  await new Promise<void>((onSealed) => void queue.run(() => new Promise(() => onSealed())));
 }
 
 /** A new host needs SSH, so simulations take the alternative that the advice names. */

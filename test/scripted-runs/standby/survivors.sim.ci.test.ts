@@ -1,15 +1,11 @@
 import test from "ava";
 import { VOLUME_INVENTORIES } from "../../../src/manager/volumes/volume-records.ts";
-import { runLine, steppingChannel, untilSettled } from "../../features/volumes/command-line.ts";
+import { runLine, outcomeOf } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { databaseSpec } from "./ledger.ts";
 import { boardOf, problemsOf } from "../../board/cluster-board.ts";
 import { never } from "../../board/scene.ts";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
-import { ApiScene } from "../../api/support/api-scene.ts";
-import { inProcessCli } from "../../cli/run-in-process.ts";
-import { runSkein } from "../../../src/commands/program.ts";
-import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 import { backUp, restoreCluster } from "../../simulator/restore.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 
@@ -26,20 +22,9 @@ const FILES = {
 };
 
 /** Deploys `FILES`, answers any question with "y", and returns the exit code and the output. */
-async function up({ cluster }: VolumeScene, ...flags: readonly string[]): Promise<string> {
-  await using api = await ApiScene.managing();
-  const queue = new SerialQueue();
-  api.node.control = () => steppingChannel(cluster, queue);
-  const cli = inProcessCli({
-    host: `unix://${api.socket}`,
-    files: FILES,
-    input: "y",
-    columns: 500,
-    isTerminal: false,
-  });
-  const code = await runSkein(["up", "-p", "shop", ...flags], cli);
-  await untilSettled(queue);
-  return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+function up({ cluster }: VolumeScene, ...flags: readonly string[]): Promise<string> {
+  const line = ["up -p shop", ...flags].join(" ");
+  return outcomeOf(cluster, line, { files: FILES, input: "y", columns: 500, isTerminal: false });
 }
 
 /** Runs db with a standby. Its volumes are backed up with "old", and both copies have "new". */

@@ -1,9 +1,5 @@
 import test from "ava";
-import { runSkein } from "../../../src/commands/program.ts";
-import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
-import { ApiScene } from "../../api/support/api-scene.ts";
-import { inProcessCli } from "../../cli/run-in-process.ts";
-import { steppingChannel, untilSettled } from "../../features/volumes/command-line.ts";
+import { outcomeOf } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { copiedWith, watchStarts } from "./projects.ts";
 import { Scene, withoutGates } from "./scene.ts";
@@ -20,17 +16,11 @@ function service(volume: string, standby?: string, constraint?: string): object 
 }
 
 /** Returns the exit code and the output. */
-async function skein({ cluster }: VolumeScene, line: string, services = {}): Promise<string> {
-  await using api = await ApiScene.managing();
-  const queue = new SerialQueue();
-  api.node.control = () => steppingChannel(cluster, queue);
+function skein({ cluster }: VolumeScene, line: string, services = {}): Promise<string> {
   const files = {
     "/compose.yaml": JSON.stringify({ name: "shop", services, volumes: { db: {}, files: {} } }),
   };
-  const cli = inProcessCli({ host: `unix://${api.socket}`, files, isTerminal: false });
-  const code = await runSkein(line.split(" "), cli);
-  await untilSettled(queue);
-  return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+  return outcomeOf(cluster, line, { files, isTerminal: false });
 }
 
 test.serial(

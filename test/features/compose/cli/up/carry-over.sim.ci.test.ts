@@ -1,9 +1,5 @@
 import test from "ava";
-import { runSkein } from "../../../../../src/commands/program.ts";
-import { SerialQueue } from "../../../../../src/system/async/serial-queue.ts";
-import { ApiScene } from "../../../../api/support/api-scene.ts";
-import { inProcessCli } from "../../../../cli/run-in-process.ts";
-import { steppingChannel, untilSettled } from "../../../volumes/command-line.ts";
+import { outcomeOf } from "../../../volumes/command-line.ts";
 import { VolumeScene } from "../../../volumes/scene.ts";
 
 const serviceOn = (host: string) => ({
@@ -18,13 +14,7 @@ async function openShop() {
   const files: Record<string, string> = {};
   const run = async (line: string): Promise<string> => {
     await scene.cluster.sim.advance(8_000);
-    await using api = await ApiScene.managing();
-    const queue = new SerialQueue();
-    api.node.control = () => steppingChannel(scene.cluster, queue);
-    const cli = inProcessCli({ host: `unix://${api.socket}`, files, folder: "/shop" });
-    const code = await runSkein(line.split(" "), cli);
-    await untilSettled(queue);
-    return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+    return outcomeOf(scene.cluster, line, { files, folder: "/shop" });
   };
   const up = (volume: string, flags = "-y", others = {}): Promise<string> => {
     const services = { db: { ...serviceOn("w1"), volumes: [`${volume}:/data`] }, ...others };

@@ -1,10 +1,6 @@
 import test from "ava";
-import { runSkein } from "../../../../../src/commands/program.ts";
-import { SerialQueue } from "../../../../../src/system/async/serial-queue.ts";
-import { ApiScene } from "../../../../api/support/api-scene.ts";
-import { inProcessCli } from "../../../../cli/run-in-process.ts";
 import { pointsOf } from "../../../../scripted-runs/standby/points.ts";
-import { steppingChannel, untilSettled } from "../../../volumes/command-line.ts";
+import { outcomeOf } from "../../../volumes/command-line.ts";
 import { VolumeScene } from "../../../volumes/scene.ts";
 
 const service = (volume: string, constraint: string) => ({
@@ -18,7 +14,7 @@ const service = (volume: string, constraint: string) => ({
 /** The constraints give `db` and `files` different homes. */
 async function openShop(settings?: object) {
   const scene = await VolumeScene.up(1, { networkDrivers: ["overlay"] });
-  const run = async (line: string, version = "1"): Promise<string> => {
+  const run = (line: string, version = "1"): Promise<string> => {
     const services = {
       db: {
         ...service("db", "node.hostname!=w3"),
@@ -30,13 +26,7 @@ async function openShop(settings?: object) {
     const files = {
       "/shop/compose.yaml": JSON.stringify({ services, volumes: { db: {}, files: {} } }),
     };
-    await using api = await ApiScene.managing();
-    const queue = new SerialQueue();
-    api.node.control = () => steppingChannel(scene.cluster, queue);
-    const cli = inProcessCli({ host: `unix://${api.socket}`, files, folder: "/shop" });
-    const code = await runSkein(line.split(" "), cli);
-    await untilSettled(queue);
-    return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+    return outcomeOf(scene.cluster, line, { files, folder: "/shop" });
   };
   const volumesOf = (name: string) => scene.volumesOn(scene.hostOf(name));
   const write = async (name: string, text: string): Promise<void> => {
