@@ -1,7 +1,8 @@
 import test from "ava";
+import { isFailoverKey } from "../../../src/manager/board/problems/standby-problems.ts";
 import { instantText } from "../../../src/model/time.ts";
 import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
-import { noticesOf, runStatus } from "../../board/cluster-board.ts";
+import { noticesOf, problemsOf, runStatus } from "../../board/cluster-board.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { Scene } from "./scene.ts";
 
@@ -50,3 +51,16 @@ test.serial(
     }
   },
 );
+
+test.serial("failover notices: an earlier one is no consequence of a new outage", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  await volumes.lose(home);
+  await volumes.recover(home);
+  t.is(await volumes.move("data", home), "");
+
+  await volumes.lose(home);
+
+  const [down] = await problemsOf(volumes.cluster);
+  t.deepEqual(down!.consequences!.map(({ key }) => key).filter(isFailoverKey), ["failover/data/2"]);
+});

@@ -133,7 +133,8 @@ export function failoverNotices({ tx, facts, nowMs }: Situation): readonly Findi
       tone: "waiting",
       title: `${listNames(names)} failed over from ${hostname}${first.target}`,
       detail: `Writes ${lossText(first.failover, isRenamed ? listNames(kept) : "the superseded copy")}.`,
-      causeId: ifDown(view, nodeId),
+      // A node that has renamed its copy has been back since, and is now down for another reason.
+      causeId: isRenamed ? undefined : ifDown(view, nodeId),
       isNews: nowMs - atMs < FAILOVER_NEWS_MS,
     };
   });
