@@ -54,6 +54,7 @@ export class Pacing {
   /** A token bucket for `hurry`, as the time at which it is full again. */
   #refilledMs = -Infinity;
   #restarts = 0;
+  #hasStopped = false;
   #readyIds = "";
   /** When a node last came or went. */
   steadySinceMs = 0;
@@ -74,6 +75,12 @@ export class Pacing {
     if (ids === this.#readyIds) return;
     [this.#readyIds, this.steadySinceMs] = [ids, nowMs];
     for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
+  }
+
+  /** Visitors wait for the round after a shutdown has stopped the tasks, so it is due at once. */
+  seeShutDown(hasStopped: boolean): void {
+    if (hasStopped && !this.#hasStopped) this.skipPause();
+    this.#hasStopped = hasStopped;
   }
 
   /** Makes a round due, unless the last one failed. Returns false if nothing has changed. */

@@ -4,10 +4,13 @@ import { failed } from "../../../manager/volumes/core/standby-state.ts";
 import { volumeView, STANDBYS } from "../../../manager/volumes/volume-records.ts";
 import { isDownOrRemoved, isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
+import { needsLease } from "../../../model/node/leases.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { type CommandCall, untilStored } from "../../volumes/manager/command-call.ts";
-import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
+import { isFailoverDue, runsOnHome, type HomeSilence } from "../core/failover-rule.ts";
 import { standbyGroups, type StandbyGroup, groupWith } from "../core/groups.ts";
 import {
   neededSteps,
@@ -91,6 +94,12 @@ export class Standbys {
 
   async run(): Promise<void> {
     const { store, clock, signal } = this.#term;
+    using _ends = watchStore(
+      store,
+      ({ kind, object }) =>
+        kind === "task" && needsLease(object) && isTerminal(object.status.state),
+      this.#wake,
+    );
     try {
       while (!signal.aborted) {
         const groups = store.view((tx) => standbyGroups(volumeView(tx)));
@@ -231,11 +240,13 @@ export class Standbys {
     const view = volumeView(tx);
     const isBusy = this.#turns.isTaken(group.names);
     const isLocked = group.names.some((name) => locks.has(name));
+    const isShuttingDown = isShutDown(tx.nodes.get(group.homeId));
     if ((isBusy || isLocked) && isFailoverDue(view, group, timers)) {
       // A host that shuts down waits for the round in progress, and gets no other.
-      if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
+      if (!isShuttingDown) this.#background.start(this.interrupt(group));
     } else if (!isBusy) {
       if (this.replies.awaitsRound(group.names)) pacing.hurry(clock.monotonicMs());
+      pacing.seeShutDown(isShuttingDown && !runsOnHome(group));
       // A move that lets the rounds continue has planned with the group as it is.
       const isMoving = isLocked && this.#turns.lendersOf(group.names).length > 0;
       const step = neededSteps(view, group, timers).find(
