@@ -114,7 +114,7 @@ export class SimPools {
           await pools.changeMark(id, { isUnused: false }, signal);
       },
       stageReplacement: (call, name) => orders.stageReplacement(call, name),
-      watchSends: () => orders.watchSends(),
+      watchSends: (haveStopped) => orders.watchSends(haveStopped),
       prepare: async (task, signal) => {
         const wanted = await newVolumesOf(engine, pools, task, signal);
         if (!wanted || this.refusal !== undefined) return;

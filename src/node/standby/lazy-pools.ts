@@ -5,7 +5,12 @@ import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
-import type { AgentPools, OrderCall, Replacement } from "../../worker/agent/volumes/carry-out.ts";
+import type {
+  AgentPools,
+  HaveStopped,
+  OrderCall,
+  Replacement,
+} from "../../worker/agent/volumes/carry-out.ts";
 import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../worker/engine/engine.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
@@ -64,8 +69,8 @@ export class LazyPools implements AgentPools, VolumePools {
     return (await this.#open(call.signal)).stageReplacement(call, name);
   }
 
-  watchSends(): () => boolean {
-    return this.#loaded?.watchSends() ?? (() => true);
+  watchSends(haveStopped: HaveStopped): () => boolean {
+    return this.#loaded?.watchSends(haveStopped) ?? (() => true);
   }
 
   async recover(signal: AbortSignal): Promise<void> {

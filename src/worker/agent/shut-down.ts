@@ -1,9 +1,15 @@
-import { Mount_Type, type Task } from "../../model/generated/types.ts";
+import type { Task } from "../../model/generated/types.ts";
 import { stopMsOf } from "../../model/task/hooks.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Context } from "../../system/context.ts";
 import type { Engine } from "../engine/engine.ts";
-import { isStoppedWithHost } from "../task/host-shutdown.ts";
+import {
+  firstToStop,
+  handsOver,
+  isStoppedWithHost,
+  mayUse,
+  mountsDisk,
+} from "../task/host-shutdown.ts";
 import type { Reporter } from "./tasks/reporter.ts";
 import type { TaskSet } from "./tasks/task-set.ts";
 import type { AgentPools } from "./volumes/carry-out.ts";
@@ -33,6 +39,8 @@ interface ShutdownDeps extends Pick<Context, "clock" | "log"> {
 const MANAGERS_MS = 3_000;
 /** Time for nodes, Docker Engines and HTTPS proxies to drop the tasks' addresses, as in an update. */
 const WITHDRAWAL_MS = 2_000;
+/** Longest time for which the other tasks let `firstToStop` go ahead. Half the default grace period. */
+const HEAD_START_MS = 5_000;
 /** Added to the longest grace period, for the engine's SIGKILL. */
 const KILL_MS = 15_000;
 /** Time for the last statuses and released leases to be committed. */
@@ -59,7 +67,14 @@ export async function shutDown(
   await hooks.transferLeadership();
 
   const limitMs = Math.max(0, ...started.map(stopMsOf)) + KILL_MS;
-  await hooks.extendTimeout?.(limitMs);
+  await hooks.extendTimeout?.(HEAD_START_MS + limitMs);
+  const running = (): readonly Task[] => tasks.tasks.filter(isStoppedWithHost);
+  let areDisksFree = false;
+  const areSent = pools?.watchSends(
+    (names) => areDisksFree || !running().some((task) => mayUse(task, names)),
+  );
+  tasks.stopFirst(firstToStop(started));
+  await within(clock, HEAD_START_MS, () => !tasks.delayingShutdown.some(handsOver), signal);
   tasks.enterShutdown("stopping");
   const endMs = clock.monotonicMs() + limitMs;
   const untilReported = async (isAwaited: (task: Task) => boolean): Promise<void> => {
@@ -68,24 +83,20 @@ export async function shutDown(
     if (sessions.isShutdownStored)
       await within(clock, MANAGERS_MS, () => !reporter.hasUnsent, signal);
   };
-  if (pools) {
+  if (areSent) {
     // The proxy stops only once its waiting requests have ended, and they wait for this round.
     await untilReported(mountsDisk);
-    const left = tasks.tasks.filter(isStoppedWithHost).filter(mountsDisk);
+    const left = running().filter(mountsDisk);
     if (left.length > 0) await hooks.extendTimeout?.(limitMs);
     await Promise.all(left.map(async (task) => engine.stopProcess?.(task, clock, signal)));
-    const isStored = sessions.isShutdownStored;
-    if (isStored && !(await within(clock, LAST_ROUND_MS, pools.watchSends(), signal)))
+    areDisksFree = true;
+    if (sessions.isShutdownStored && !(await within(clock, LAST_ROUND_MS, areSent, signal)))
       log.warn("a standby has not received the last writes");
   }
   await untilReported(() => true);
-  const count = tasks.tasks.filter(isStoppedWithHost).length;
+  const count = running().length;
   if (count > 0) log.warn("the engine has not stopped all tasks", { count });
   await clock.sleep(COMMIT_MS, signal);
-}
-
-function mountsDisk({ spec }: Task): boolean {
-  return spec.container?.mounts.some(({ type }) => type !== Mount_Type.TMPFS) === true;
 }
 
 async function within(

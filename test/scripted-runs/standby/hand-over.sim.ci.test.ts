@@ -1,5 +1,10 @@
 import test from "ava";
-import { NodeSpec_Availability, makePlacement } from "../../../src/model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  makePlacement,
+  type ServiceSpec,
+} from "../../../src/model/generated/types.ts";
+import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
 import { isDown } from "../../../src/model/node/condition.ts";
 import type { VolumeScene } from "../../features/volumes/scene.ts";
 import { shutDown, stopUnit } from "../../simulator/shut-down.ts";
@@ -41,25 +46,52 @@ test.serial("hand-over: a reboot moves the database at once, and leaves nothing"
   );
 });
 
-test.serial("hand-over: it does not wait for a container without mounts to stop", async (t) => {
-  const scene = await Scene.up();
-  const { home, volumes } = scene;
-  const { cluster } = volumes;
-  const standby = (await scene.status()).hostname;
-  const spec = mounting("slow", [], { constraints: [`node.hostname==${home}`] });
-  const stopGracePeriod = { seconds: 60, nanos: 0 };
+/** A simulated container takes a random part of its grace period. */
+function slowToStop(spec: ServiceSpec): ServiceSpec {
+  const stopGracePeriod = { seconds: 600, nanos: 0 };
   const container = { ...spec.task.container!, command: ["stubborn"], stopGracePeriod };
-  await volumes.do(() => cluster.operator.declare({ ...spec, task: { ...spec.task, container } }));
-  t.is(volumes.hostOf("slow"), home);
-  const startMs = cluster.sim.nowMs;
-  const startWallMs = cluster.leader!.process!.clock.wallMs();
+  return { ...spec, task: { ...spec.task, container } };
+}
 
-  await shutDown(cluster, scene.machine(home));
+async function addToHome({ home, volumes }: Scene, spec: ServiceSpec): Promise<void> {
+  const placement = makePlacement({ constraints: [`node.hostname==${home}`] });
+  const { operator } = volumes.cluster;
+  await volumes.do(() => operator.declare({ ...spec, task: { ...spec.task, placement } }));
+}
 
-  t.true(cluster.sim.nowMs - startMs > 30_000);
-  t.true(scene.ledger.failovers[0]!.atMs - startWallMs < 20_000);
-  t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
-});
+/** Records until when each service has run on the home, in wall time. */
+function watchEnds(scene: Scene): Readonly<Record<string, number>> {
+  const { engine } = scene.machine(scene.home);
+  const { sim, leader } = scene.volumes.cluster;
+  const endsMs: Record<string, number> = {};
+  sim.onTurn(() => {
+    for (const { task } of engine.running)
+      endsMs[task.serviceAnnotations.name] = leader!.process!.clock.wallMs();
+  });
+  return endsMs;
+}
+
+for (const [subject, names] of [
+  ["without mounts", []],
+  ["with another volume", ["other"]],
+] as const) {
+  test.serial(`hand-over: it does not wait for a container ${subject} to stop`, async (t) => {
+    const scene = await Scene.up();
+    const { home, volumes } = scene;
+    const { cluster } = volumes;
+    const standby = (await scene.status()).hostname;
+    await addToHome(scene, slowToStop(mounting("slow", names)));
+    t.is(volumes.hostOf("slow"), home);
+    const startMs = cluster.sim.nowMs;
+    const startWallMs = cluster.leader!.process!.clock.wallMs();
+
+    t.deepEqual(await shutDown(cluster, scene.machine(home)), []);
+
+    t.true(cluster.sim.nowMs - startMs > 30_000);
+    t.true(scene.ledger.failovers[0]!.atMs - startWallMs < 20_000);
+    t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
+  });
+}
 
 test.serial(
   "hand-over: a standby that reaches the leader through the home gets the last round",
@@ -164,3 +196,32 @@ test.serial(
     t.regex(await volumes.explain("db"), /writes were not lost/);
   },
 );
+
+test.serial("hand-over: the last round waits for a reader of the volume", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  const standby = (await scene.status()).hostname;
+  const reader = slowToStop(mounting("slow", ["data"], { mount: { readonly: true } }));
+  await volumes.do(() => volumes.cluster.operator.declare(reader));
+  const endsMs = watchEnds(scene);
+
+  await shutDown(volumes.cluster, scene.machine(home));
+  await scene.advance(3_000);
+
+  t.true(endsMs["db"]! + 10_000 < endsMs["slow"]!);
+  t.true(endsMs["slow"]! < scene.ledger.failovers[0]!.atMs);
+  t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
+});
+
+test.serial("hand-over: the database's project stops 5 s before the others", async (t) => {
+  const scene = await Scene.up(slowToStop(databaseSpec("auto")));
+  await addToHome(scene, mounting("own", []));
+  await addToHome(scene, mounting("other", [], { labels: { [STACK_LABEL]: "other" } }));
+  const endsMs = watchEnds(scene);
+
+  t.deepEqual(await shutDown(scene.volumes.cluster, scene.machine(scene.home)), []);
+
+  const { own = NaN, other = NaN, db = NaN } = endsMs;
+  t.is(Math.round((other - own) / 1000), 5);
+  t.true(other < db, "a database may wait for its clients in other projects");
+});

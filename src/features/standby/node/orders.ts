@@ -10,6 +10,7 @@ import {
   identify,
   type OrderCall,
   type Replacement,
+  type HaveStopped,
 } from "../../../worker/agent/volumes/carry-out.ts";
 import { lineageOf } from "../core/lineage.ts";
 import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
@@ -35,10 +36,9 @@ export class PoolOrders {
   >();
   readonly #conversions = new PoolConversions();
   readonly #pace: RoundPace;
-  #orderCount = 0;
-  #isShutDown = false;
-  /** For each pool that takes rounds, the number of the latest order that has sent a snapshot. */
-  readonly #sent = new Map<string, number>();
+  #haveStopped: HaveStopped = () => false;
+  /** For each pool that takes rounds, whether it has sent a snapshot from after its tasks' end. */
+  readonly #sent = new Map<string, boolean>();
 
   constructor(host: Pools, clock: Clock) {
     this.#clock = clock;
@@ -50,17 +50,16 @@ export class PoolOrders {
     return stageReplacement(this.#host, this.#pace, call, name);
   }
 
-  watchSends(): () => boolean {
-    this.#isShutDown = true;
-    const count = this.#orderCount;
-    return () => [...this.#sent.values()].every((number) => number > count);
+  watchSends(haveStopped: HaveStopped): () => boolean {
+    this.#haveStopped = haveStopped;
+    return () => this.#sent.values().every((isLast) => isLast);
   }
 
   /** Cancels the pool's earlier order: that may wait a long time for a leader that has lost its power. */
   async *carryOut(call: OrderCall): Replies {
     const pool = checked(must(call.order.pool, "a pool order"));
     const key = queueOf(call, pool);
-    const number = ++this.#orderCount;
+    const isShutDown = this.#haveStopped(call.order.names);
     const endsFill = orderRow(call.order.action).clears && pool.pinned.length === 0;
     const earlier = this.#cancel(endsFill ? [key, `fill of ${pool.id}`] : [key]);
     const { controller, release } = childController(call.signal);
@@ -73,7 +72,7 @@ export class PoolOrders {
       clock: this.#clock,
       pool,
       pace: this.#pace,
-      isShutDown: this.#isShutDown,
+      isShutDown,
       untilIdle: (inner) => unlessAborted(Promise.resolve(this.#latest.get(pool.id)?.ended), inner),
     });
     let end = (): void => undefined;
@@ -87,9 +86,9 @@ export class PoolOrders {
       await unlessAborted(earlier, signal);
       yield* replies;
       signal.throwIfAborted();
-      if (call.order.action === "pool-send") this.#sent.set(key, number);
+      if (call.order.action === "pool-send") this.#sent.set(key, isShutDown);
       else if (call.order.action === "pool-confirm" || call.order.action === "pool-pin")
-        this.#sent.set(key, this.#sent.get(key) ?? 0);
+        this.#sent.set(key, this.#sent.get(key) ?? false);
       else this.#sent.delete(key);
     } finally {
       await close();

@@ -12,7 +12,7 @@ export interface PoolCall extends OrderCall {
   readonly host: Pools;
   readonly pool: PoolOrder;
   readonly pace: RoundPace;
-  /** True if the host had stopped its tasks for a shutdown when the order arrived. */
+  /** True if the host had stopped the volumes' tasks for a shutdown when the order arrived. */
   readonly isShutDown: boolean;
   /** Waits for the round in progress, or another order that has the pool to itself. */
   readonly untilIdle: (signal: AbortSignal) => Promise<unknown>;

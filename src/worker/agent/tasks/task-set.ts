@@ -126,6 +126,11 @@ export class TaskSet {
     for (const runner of this.#runners.values()) runner.enterShutdown(phase);
   }
 
+  /** Begins the phase "stopping" for these tasks alone. */
+  stopFirst(tasks: readonly Task[]): void {
+    for (const { id } of tasks) this.#runners.get(id)?.enterShutdown("stopping");
+  }
+
   /** Calls `listener` for each assigned task. Returns a function that unsubscribes. */
   onAssigned(listener: (task: Task) => void): () => void {
     this.#listeners.add(listener);

@@ -33,9 +33,12 @@ export interface AgentPools extends PoolCopies {
   carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;
   /** Copies the call's staging volume into the pool of `name`. Returns undefined without a usable pool. */
   stageReplacement(call: OrderCall, name: string): Promise<Replacement | undefined>;
-  /** Returns a test that holds once each standby has been sent a snapshot from after this call. */
-  watchSends(): () => boolean;
+  /** Returns a test that holds once each standby has been sent a snapshot from after its tasks' end. */
+  watchSends(haveStopped: HaveStopped): () => boolean;
 }
+
+/** True if a shutdown has stopped every task that could write to these volumes. It stays true. */
+export type HaveStopped = (names: readonly string[]) => boolean;
 
 export interface OrderCall {
   readonly backupOrders?: BackupOrders;

@@ -12,6 +12,7 @@ import type {
   AgentPools,
   OrderCall,
   Replacement,
+  HaveStopped,
 } from "../../../../worker/agent/volumes/carry-out.ts";
 import type { DockerHttp } from "../../../../worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../../../worker/engine/engine.ts";
@@ -99,8 +100,8 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     return this.#orders.stageReplacement(call, name);
   }
 
-  watchSends(): () => boolean {
-    return this.#orders.watchSends();
+  watchSends(haveStopped: HaveStopped): () => boolean {
+    return this.#orders.watchSends(haveStopped);
   }
 
   /** Starts no task on a volume whose move is half done, or whose pool does not mount. */
