@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
 import { VOLUMES, type Status, type Survey } from "./evidence.ts";
 import type { Laptop } from "./laptop.ts";
 import type { Production, Roles } from "./step.ts";
 
 const STATUS_GAP_MS = 7000;
+const BACKUP_MS = 180_000;
 
 /** Repeats `skein status` during `work`, and returns its answers. */
 export async function watchStatus(
@@ -22,6 +24,7 @@ export async function watchStatus(
 
 export async function takeSurvey(production: Production): Promise<Survey> {
   const { laptop, servers } = production;
+  await untilNoScratch(production);
   const [volumes, points, hosts] = await Promise.all([
     laptop.volumes(),
     laptop.points(),
@@ -34,6 +37,17 @@ export async function takeSurvey(production: Production): Promise<Survey> {
     laptop.status(),
   ]);
   return { volumes, points, hosts, refusals, incidents, status };
+}
+
+/** The nightly backup has a scratch volume while it runs. One that outlasts this wait is judged as a leak. */
+async function untilNoScratch({ servers, signal }: Production): Promise<void> {
+  const endMs = Date.now() + BACKUP_MS;
+  while (Date.now() < endMs) {
+    const hosts = await Promise.all(servers.map((server) => server.facts()));
+    if (!hosts.flatMap(({ volumes }) => volumes).some((name) => name.startsWith(STAGING_PREFIX)))
+      return;
+    await sleep(STATUS_GAP_MS, undefined, { signal });
+  }
 }
 
 export function rolesOf(
