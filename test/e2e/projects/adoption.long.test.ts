@@ -91,7 +91,8 @@ rigTest("adoption: after a failure, Compose runs again on what Skein has written
   const services = { db: COUNTER, web: { ...serverOf("old"), ports: ["80:80"] } };
   const folder = await underCompose("failing", { services, ...POOLED });
   await untilStarts(folder, "docker", 1);
-  const web = { ...services.web, command: ["false"], depends_on: ["db"] };
+  // A slow engine reports the crash after the short watch of the other services.
+  const web = { ...services.web, command: ["false"], depends_on: ["db"], deploy: {} };
   await folder.write("compose.yaml", JSON.stringify({ services: { ...services, web }, ...POOLED }));
 
   const { code, stderr } = await folder.attempt("skein up --adopt --yes");

@@ -95,7 +95,8 @@ rigTest("adoption: after a failure, Compose serves on the shared bridge again", 
   await addNeighbour("entrance", "front");
   const networks = { default: { name: "front", external: true } };
   const folder = await underCompose("wiki", { services: { app: serverOf("old") }, networks });
-  const app = { ...serverOf("old"), command: ["false"] };
+  // A slow engine reports the crash after the short watch of `BASE`.
+  const app = { ...serverOf("old"), command: ["false"], deploy: {} };
   await folder.write("compose.yaml", JSON.stringify({ services: { app }, networks }));
 
   t.like(await folder.attempt("skein up --adopt --yes"), { code: 1 });
