@@ -8,6 +8,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
+import type { Routes } from "../cli/recorded-daemon.ts";
 import { skein } from "../cli/run-in-process.ts";
 import { VolumeScene } from "../features/volumes/scene.ts";
 import type { SimCluster } from "../simulator/cluster.ts";
@@ -34,7 +35,12 @@ async function startShop(standby: string, managers = 1): Promise<VolumeScene> {
 }
 
 /** Runs a command on the board's present answers. */
-async function run(cluster: SimCluster, line: string, machine = cluster.leader!) {
+async function run(
+  cluster: SimCluster,
+  line: string,
+  machine = cluster.leader!,
+  more: Routes = {},
+) {
   const board = boardOf(cluster, machine);
   const args = line.split(" ");
   const routes = {
@@ -44,6 +50,7 @@ async function run(cluster: SimCluster, line: string, machine = cluster.leader!)
     },
     "GET /board/api/timeline": { json: board.timeline() },
     [`GET /skein/explain/${args.at(-1)}`]: { status: 404, message: "no such task or service" },
+    ...more,
   };
   return skein(args, { routes });
 }
@@ -123,4 +130,20 @@ test.serial("status: without a quorum, it and the errors name the silent manager
   t.regex(stdout, /shop_db stops answering/);
   t.is(stdout.match(/down +manager/g)?.length, 2);
   t.is(code, 3);
+});
+
+test.serial("explain: a node's name comes before the IDs that begin with it", async (t) => {
+  const { cluster } = await VolumeScene.up(1);
+  const explain = async (name: string, answer: Routes[string]): Promise<string> => {
+    const routes = { [`GET /skein/explain/${name}`]: answer };
+    return (await run(cluster, `explain ${name}`, undefined, routes)).stdout;
+  };
+  const service = (ID: string, Name: string) => ({
+    json: { Kind: "service", ID, Name, Sentences: [] },
+  });
+
+  t.regex(await explain("w1", service("w1abc", "web")), /^node w1/);
+  t.regex(await explain("w1", { status: 400, message: "task w1 is ambiguous" }), /^node w1/);
+  t.regex(await explain("w1", service("w1abc", "w1")), /^service w1/);
+  t.regex(await explain("w1a", service("w1abc", "web")), /^service web/);
 });
