@@ -1,6 +1,7 @@
 import { increment } from "../../base/integer.ts";
 import { omitUndefined } from "../../base/object/omit-undefined.ts";
 import { err, ok, type Result } from "../../base/result.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import type { ContainerSpec } from "../engine-api/container.ts";
 import type { EndpointSpec, ServiceMode, ServiceSpec } from "../engine-api/service.ts";
 import type { Placement, TaskSpec } from "../engine-api/task.ts";
@@ -41,7 +42,7 @@ export function changedServiceSpec(
   if (!mode.ok) return mode;
   const published = changedPublication(current, flags);
   if (published && !published.ok) return published;
-  const labels = published?.value.labels ?? current.Labels;
+  const labels = withChosenPause(published?.value.labels ?? current.Labels, flags);
   return ok({
     ...current,
     ...omitUndefined({
@@ -53,6 +54,12 @@ export function changedServiceSpec(
     TaskTemplate: task.value,
     Mode: mode.value,
   });
+}
+
+/** A project's service otherwise counts "pause" as no choice, and is rolled back if its site breaks. */
+function withChosenPause(labels: ServiceSpec["Labels"], flags: UpdateFlags): ServiceSpec["Labels"] {
+  const isChosen = flags.updateFailureAction === "pause" && LABELS.composeService.isSet(labels);
+  return isChosen ? { ...labels, [LABELS.composePause.key]: "true" } : labels;
 }
 
 function changedTask(
