@@ -166,6 +166,7 @@ test.serial("board: counts spare managers, and offers no command without a leade
   );
 
   scene.members[2] = member("n3", { reachable: false });
+  t.like(await scene.problems(), [{ key: "quorum", isPlanned: true }], "it may only restart");
   await scene.killNode("n3");
   t.like(await scene.problems(), [
     { key: "down/n3", consequences: [{ title: "The cluster cannot lose another manager" }] },

@@ -121,7 +121,8 @@ function spareProblems(
     .map((id) => nodeName(tx, id));
   if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
   const advice = `A restart of skeind also causes this. If it lasts, run on ${silent.join(", ")}:`;
-  return [{ ...problem, detail, nodeIds, advice, command: "skein doctor" }];
+  // Each upgrade causes it. A daemon that does not return is soon down, which is posted at once.
+  return [{ ...problem, detail, nodeIds, advice, command: "skein doctor", isPlanned: true }];
 }
 
 export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {
