@@ -85,16 +85,19 @@ async function explainName(
     return found.length > 0 ? found : refuse(`no such ${type ?? "site or volume"}: ${name}`);
   }
   // A short name, such as h1, can also be the beginning of one ID, or of several.
-  const own = await explainTasks(context, name).catch(async (error: unknown) => {
+  try {
+    const own = await explainTasks(context, name);
+    const isPrefix = own.ID.startsWith(name) && ![own.ID, own.Name].includes(name);
+    // The answer for the ID is still good if the board gives none.
+    const named = isPrefix ? await others().catch(() => []) : [];
+    return named.length > 0 ? named : [own];
+  } catch (error) {
     const isUnknown = errorCodeOf(error) === "notFound" || errorCodeOf(error) === "invalidArgument";
-    const found = isUnknown || reasonOf(error) === "noLeader" ? await others() : [];
+    if (!isUnknown && reasonOf(error) !== "noLeader") throw error;
+    const found = await others();
     if (found.length === 0) throw error;
     return found;
-  });
-  if (!("ID" in own)) return own;
-  const isPrefix = own.ID.startsWith(name) && ![own.ID, own.Name].includes(name);
-  const named = isPrefix ? await others().catch(() => []) : [];
-  return named.length > 0 ? named : [own];
+  }
 }
 
 async function explainTasks(context: CommandContext, name: string): Promise<Explanation> {
