@@ -24,7 +24,7 @@ import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { HostReader } from "./host-reader.ts";
 import { KnownManagers } from "./known-managers.ts";
-import { OWN_MANAGER, findLeader, runUntilSkeinManager, type Target } from "./leader-search.ts";
+import { dialForData, findLeader, runUntilSkeinManager } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
 import { LogPublisher } from "./log-publisher.ts";
 import { PassageAcceptor } from "./passages.ts";
@@ -283,7 +283,8 @@ class Sessions {
               (each) => tasks.leases.renew(channel, each),
               (each) => this.#components.homes.use(channel, each),
               (each) => this.#reportVolumes(channel, each),
-              async (each) => orders?.listen(channel, () => this.#dialAgain(target), each),
+              async (each) =>
+                orders?.listen(channel, () => dialForData(search, target, each), each),
             ]),
         },
         signal,
@@ -304,12 +305,6 @@ class Sessions {
     if (reasonOf(error) === "nodeRemoved") this.#components.tasks.restarts.revokeAll();
     this.#deps.onNoSession?.(error);
   };
-
-  /** Opens a second connection. This node's own manager is called in process, and needs none. */
-  #dialAgain({ channel, address }: Target): Channel {
-    if (address === OWN_MANAGER) return { ...channel, close: () => undefined };
-    return this.#deps.dialer.certified(address, { isBulk: true });
-  }
 
   async #followNetworks(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
     const { networks, findListeners, clock, log, options } = this.#deps;

@@ -182,6 +182,25 @@ async function refuseDockerManager(
   throw new OperationalError("unavailable", "This manager is Docker's, and Skein's is preferred");
 }
 
+/**
+ * Opens a channel for large data during a session with the manager at `address`. This node's own
+ * manager is preferred, because it passes the data to the leader without a third host.
+ */
+export async function dialForData(
+  { dialer, ownManager, clock }: Pick<LeaderSearchDeps, "dialer" | "ownManager" | "clock">,
+  { channel, address }: Target,
+  signal: AbortSignal,
+): Promise<Channel> {
+  if (address === OWN_MANAGER) return { ...channel, close: () => undefined };
+  const own = ownManager?.();
+  try {
+    if (own) return await probeLeader(own, clock, STAGGER_MS, signal).then(() => own);
+  } catch {
+    own?.close();
+  }
+  return dialer.certified(address, { isBulk: true });
+}
+
 function hasNoLeader(error: unknown): boolean {
   const reason = reasonOf(error);
   return reason === "noLeader" || reason === "notLeader";

@@ -131,3 +131,24 @@ for (const victim of ["m1", "m2", "m3"])
     t.is(await scene.move("data", "m3"), "");
     t.true(hasArrived());
   });
+
+test.serial("move: a manager's data avoids the follower that carries its session", async (t) => {
+  const { scene, network, hasArrived } = await withDatabase("m1", "m3");
+  let carrier: unknown;
+  scene.cluster.sim.logBook.onLine(({ message, fields }) => {
+    if (message === "session opened") carrier = fields.address;
+  });
+  const repair = network.links.filter("control", "m3", "m1");
+  scene.cluster.machine("m3").kill();
+  await scene.recover("m3");
+  repair();
+  await scene.cluster.sim.advance(30_000);
+  t.is(carrier, "m2:2377");
+  const onStep = (step: string): void => {
+    if (step === "copying live") network.links.filter("control", "m3", "m2");
+  };
+
+  t.is(await scene.move("data", "m3", { onStep }), "");
+
+  t.true(hasArrived());
+});

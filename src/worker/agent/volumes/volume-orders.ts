@@ -67,12 +67,16 @@ export class VolumeOrders {
   }
 
   /** Receives orders during one session. Each gets its own connection, so that heartbeats never wait. */
-  async listen(session: Channel, connect: () => Channel, signal: AbortSignal): Promise<void> {
+  async listen(
+    session: Channel,
+    connect: () => Promise<Channel>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock, log } = this.#deps;
     while (!signal.aborted) {
       try {
         for await (const order of session.serverStream(VolumeOrdersService.Listen, {}, { signal }))
-          this.#running.start(this.#serve(order, connect()));
+          this.#running.start(connect().then((channel) => this.#serve(order, channel)));
       } catch (error) {
         // The manager runs an earlier release. Its upgrade ends this session.
         if (errorCodeOf(error) === "unimplemented") return;
