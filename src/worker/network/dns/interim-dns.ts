@@ -1,4 +1,5 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { Condition } from "../../../system/async/condition.ts";
 import type { EngineNetwork } from "../../engine/engine-networks.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
 import { mayBeClusterName } from "../../overlay/dns/upstreams.ts";
@@ -7,18 +8,21 @@ import type { RulesSync } from "../sync/rules-sync.ts";
 import type { DnsSync } from "./dns-sync.ts";
 import type { DnsClient } from "./name-server.ts";
 
-/** Queries are dropped until then. In a normal restart, the resolver's retry gets a full answer. */
-const START_AFTER_MS = 10_000;
+/** Time from the daemon's start during which queries wait for a plan, and so for a full answer. */
+const HOLD_MS = 10_000;
 
 /**
- * Resolves outside names and local containers while a restarted daemon has no leader, and so no
- * plan. It uses the engine's networks, and leaves the containers' rules as they are.
+ * Receives queries while a restarted daemon has no plan. If none arrives in time, it resolves outside
+ * names and local containers. It uses the engine's networks, and leaves the containers' rules as they are.
  */
 export class InterimDns {
   readonly #deps: NodeNetworksDeps;
   readonly #dns: DnsSync;
   readonly #rules: RulesSync;
-  readonly #startAtMs: number;
+  readonly #holdUntilMs: number;
+  readonly #changed = new Condition();
+  #isReleased = false;
+  #hasWarned = false;
   #networks: readonly EngineNetwork[] = [];
   #searchDomains: readonly string[] = [];
 
@@ -26,19 +30,20 @@ export class InterimDns {
     this.#deps = deps;
     this.#dns = dns;
     this.#rules = rules;
-    this.#startAtMs = deps.clock.monotonicMs() + START_AFTER_MS;
+    this.#holdUntilMs = deps.clock.monotonicMs() + HOLD_MS;
   }
 
   /** Call it in every pass without a plan. */
   async serve(signal: AbortSignal): Promise<void> {
     const { clock, engine, kernel, log } = this.#deps;
-    if (clock.monotonicMs() < this.#startAtMs) return;
     try {
       const networks = await engine.list(signal);
       if (networks.length === 0) return;
       this.#searchDomains = await kernel.searchDomains();
-      if (this.#networks.length === 0)
+      if (!this.#hasWarned && clock.monotonicMs() >= this.#holdUntilMs) {
         log.warn("no leader since the start, DNS cannot resolve services until one is reached");
+        this.#hasWarned = true;
+      }
       this.#networks = networks;
       const served = networks.map(({ networkId: id, bridge, gateways }) => {
         return { id, bridge, gateways: gateways.map(bareAddress) };
@@ -48,6 +53,19 @@ export class InterimDns {
       signal.throwIfAborted(); // The engine may come up later than this daemon.
       log.debug("cannot start the DNS server", { reason: messageOf(error) });
     }
+  }
+
+  /** Delays a query until the first plan is served. A resolver would retry a dropped one only once. */
+  async hold(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    const ms = this.#holdUntilMs - clock.monotonicMs();
+    await this.#changed.within(() => this.#isReleased, signal, { clock, ms });
+  }
+
+  /** Call it once a plan is served. */
+  release(): void {
+    this.#isReleased = true;
+    this.#changed.changed();
   }
 
   identifyClient(networkId: string, address: string): DnsClient {

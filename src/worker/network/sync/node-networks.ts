@@ -237,9 +237,10 @@ export class NodeNetworks {
   }
 
   /** Finds the container with this address, waiting briefly for its rules. */
-  identifyClient(networkId: string, address: string, signal: AbortSignal): Promise<DnsClient> {
-    if (!this.#hasPlan) return Promise.resolve(this.#interimDns.identifyClient(networkId, address));
-    return this.#waits.identifyClient(networkId, address, signal);
+  async identifyClient(id: string, address: string, signal: AbortSignal): Promise<DnsClient> {
+    await this.#interimDns.hold(signal);
+    if (!this.#hasPlan) return this.#interimDns.identifyClient(id, address);
+    return this.#waits.identifyClient(id, address, signal);
   }
 
   readonly knownClient: ContainerWaits["known"] = (...args) => this.#waits.known(...args);
@@ -302,9 +303,8 @@ export class NodeNetworks {
         delayMs = Math.min(complete ? resyncInMs : RETRY_MS, pauseMs);
       } catch (error) {
         if (signal.aborted) return;
-        this.failure = messageOf(error);
+        const reason = (this.failure = messageOf(error));
         this.#resync.restart();
-        const reason = messageOf(error);
         this.#log.warn("network sync failed, retrying", { retryInMs: delayMs, reason });
       }
       this.#condition.changed();
@@ -341,6 +341,7 @@ export class NodeNetworks {
     const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
     this.#readiness.served = new Set(this.#links.up.keys());
     this.#pendingNames.allApplied();
+    this.#interimDns.release();
     // Acknowledge only once all containers are known: rules from before a restart may still route
     // to stopping tasks.
     if (this.#finder.foundAll) this.#recordApplied(unserved);

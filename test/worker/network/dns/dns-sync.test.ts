@@ -85,10 +85,13 @@ test("DNS without a leader: a restarted daemon serves local and outside names on
   host.containerCallCount = 0;
 
   machine.start();
-  await sim.advance(5_000);
-  t.deepEqual(machine.served, [], "a normal restart gives no incomplete answers");
-  await sim.advance(15_000);
+  let isAnswered = false;
+  void machine.networks.identifyClient("net1", "10.0.1.11", NEVER).then(() => (isAnswered = true));
+  await sim.advance(9_000);
+  t.false(isAnswered, "a normal restart gives no incomplete answers");
+  await sim.advance(11_000);
 
+  t.true(isAnswered);
   t.deepEqual(machine.served, ["10.0.1.2", "10.0.2.2"]);
   t.is(host.containerCallCount, 0);
   const { networks } = machine;
@@ -104,6 +107,29 @@ test("DNS without a leader: a restarted daemon serves local and outside names on
   await machine.send({ complete: true, networks: [network(1), network(2)] });
   await sim.advance(1_000);
   t.is(await resolve("db"), undefined);
+  await machine.stop();
+});
+
+test("DNS during a restart: a query that precedes the leader's state waits for it", async (t) => {
+  const machine = new Machine();
+  await machine.send({ complete: true, networks: [network(1)] });
+  machine.host.startContainer(container("c1", 11, 1));
+  await machine.sim.advance(1_000);
+  await machine.stop();
+  machine.served = [];
+
+  machine.start();
+  await machine.sim.advance(500);
+  t.deepEqual(machine.served, ["10.0.1.2"]);
+  let isInternal: boolean | undefined;
+  void machine.networks
+    .identifyClient("net1", "10.0.1.11", NEVER)
+    .then((client) => (isInternal = client.isInternal));
+  await machine.sim.advance(5_000);
+  await machine.send({ complete: true, networks: [{ ...network(1), internal: true }] });
+  await machine.sim.advance(500);
+
+  t.true(isInternal);
   await machine.stop();
 });
 
