@@ -234,7 +234,7 @@ class Sessions {
   /** Opens and runs one session. Throws when the session is lost. */
   async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
     const { clock, log, options, symptoms, followSites } = this.#deps;
-    const { managers, reporter, tasks, pulls, logs, passages, orders } = this.#components;
+    const { managers, reporter, tasks, pulls, logs, passages, orders, homes } = this.#components;
     this.#openedAtMs = undefined;
     const lastSession = { lostAtMs: this.#lostAtMs, justTried: this.#lastAddress };
     const search = { ...this.#deps, managers, prng: this.#prng, onNoSession: this.#onNoSession };
@@ -281,10 +281,9 @@ class Sessions {
               (each) => reporter.run(channel, sessionId, each),
               (each) => pulls.sync(channel, each),
               (each) => tasks.leases.renew(channel, each),
-              (each) => this.#components.homes.use(channel, each),
+              (each) => homes.use(channel, each),
               (each) => this.#reportVolumes(channel, each),
-              async (each) =>
-                orders?.listen(channel, () => dialForData(search, target, each), each),
+              async (own) => orders?.listen(channel, () => dialForData(search, target, own), own),
             ]),
         },
         signal,
