@@ -112,6 +112,10 @@ siteTest(
     await site.untilWhole();
     t.regex(await site.skein("explain shop_web"), /h3 gets no answer from containerd/);
     await shell(site, "h3", `kill -CONT ${containerd} || true`);
+    // An engine that is still catching up needs new threads, and exits without them.
+    const isRecovering = async (): Promise<boolean> =>
+      (await site.manager.skein("status")).stdout.includes("h3 is recovering");
+    await until("h3 is recovering", isRecovering, { ...PATIENCE, everyMs: 1000 });
 
     site.begin("no process can start", "h3");
     await limitHost(site, "h3", "pids", 1);
