@@ -1,4 +1,4 @@
-// Load: busy
+// Load: alone. It asserts the length of an outage.
 import { setTimeout as sleep } from "node:timers/promises";
 import { send } from "../proxy/client.ts";
 import { rigTests } from "../rig/guard.ts";
