@@ -54,7 +54,7 @@ export function costsOf(evidence: Evidence): Costs {
 export function excessCosts(evidence: Evidence): readonly string[] {
   const { outageSeconds, lossSeconds } = evidence.allowance;
   const { waitMs, lost } = costsOf(evidence);
-  const times = lostOrders(evidence).map(({ endMs }) => endMs);
+  const times = lostOrders(evidence).map((order) => writtenByMs(order, evidence.absences ?? []));
   const lossMs = Math.max(...times) - Math.min(...times);
   const limit = outageSeconds ?? SLOW_PAGE_SECONDS;
   const failed = excessFailures(evidence.visits, evidence.allowance, evidence.absences ?? []);
@@ -65,6 +65,12 @@ export function excessCosts(evidence: Evidence): readonly string[] {
       lossMs >= (lossSeconds ?? 0) * 1000 &&
       `${lost} confirmed orders of ${secondsText(lossMs)} are lost`,
   ].filter((text) => text !== false);
+}
+
+/** A paused host delivers the confirmation of an earlier write only when it returns. */
+function writtenByMs({ host, startMs, endMs }: Visit, absences: readonly Absence[]): number {
+  const next = absences.filter((absence) => absence.host === host && absence.startMs >= startMs);
+  return Math.min(endMs, ...next.map((absence) => absence.startMs));
 }
 
 /** Returns the failed ones of one event's `visits`, except those that it may cost. */
