@@ -21,7 +21,7 @@ import { SavedOverlays } from "./saved-overlays.ts";
 import { SubnetGuard } from "./subnet-guard.ts";
 import { WireGuardSync } from "./wireguard-sync.ts";
 
-/** The state of a node's networks. `SyncLoop` changes it, and `NodeNetworks` answers from it. */
+/** The state of a node's networks, which `NodeNetworks` and `SyncLoop` share. */
 export class SyncParts {
   /** Notified after each pass, and whenever the queue is drained. */
   readonly condition = new Condition();
