@@ -1,3 +1,4 @@
+import { MAYBE_SAVED } from "../../../src/features/proxy/core/plan/caddy-pages.ts";
 import {
   SITES,
   VOLUMES,
@@ -82,12 +83,23 @@ export function excessFailures(
   if (failures === "any") return [];
   const failed = visits.filter((visit) => !isServed(visit));
   if (failures === undefined) return failed;
+  if (failures === "held forms") return failed.filter((visit) => !isHeldForm(visit, visits));
   if (failures === "as without waiting")
     return [...Map.groupBy(failed, ({ site }) => site)].flatMap(([site, own]) =>
       own.slice(countWhileAway(visits.filter((visit) => visit.site === site))),
     );
   const early = absences.map(({ startMs }) => ({ startMs, endMs: startMs + EARLY_MS }));
   return failed.filter((visit) => !visit.isOrder || !isWithin(early, visit));
+}
+
+/** Its reply must say that the write may be lost, and it must have begun as its site went away. */
+function isHeldForm(form: Visit, visits: readonly Visit[]): boolean {
+  const own = visits.filter(({ site }) => site === form.site);
+  const stop = gapsOf(own, Infinity).find(
+    (gap) => lengthOf(gap) >= PROMPT_MS && overlaps(gap, form),
+  );
+  const isWarned = form.isOrder && form.error === `504 ${MAYBE_SAVED}`;
+  return isWarned && stop !== undefined && form.startMs < stop.startMs + PROMPT_MS;
 }
 
 /**

@@ -35,9 +35,10 @@ export interface Allowance {
   readonly outageSeconds?: number;
   /**
    * Early forms are the orders that were in flight when a host failed, or sent just after.
+   * Held forms are those whose reply `confirm` was holding when their site stopped for an undo.
    * Without waiting, as many requests would fail as began while their site was away.
    */
-  readonly failures?: "early forms" | "as without waiting" | "any";
+  readonly failures?: "early forms" | "held forms" | "as without waiting" | "any";
   /** The writes of this time, if Skein reports their loss. An ordered undo needs no allowance. */
   readonly lossSeconds?: number;
   /** The kinds of problem that the event causes even if no visitor notices, as in their keys. */

@@ -5,7 +5,7 @@ import { rigTests } from "../rig/guard.ts";
 import { deployPreviews } from "./busy.ts";
 import { returnBeforeMigration } from "./events/data.ts";
 import { eventsNamed } from "./events/list.ts";
-import { PREVIEW_PREFIX } from "./evidence.ts";
+import { PREVIEW_PREFIX, type Allowance } from "./evidence.ts";
 import { rentHosts } from "./install.ts";
 import { ADOPT, withNotes } from "./notes.ts";
 import { newFolder, runYear, type YearOptions } from "./run.ts";
@@ -19,6 +19,11 @@ const RELEASE = process.env["UPGRADE_FROM"] === "bfc91230" ? "bfc91230" : LAST_R
 /** The earlier release has no `confirm`, previews or adoptions. */
 const IS_LAST = RELEASE === LAST_RELEASE;
 const PREVIEW = `${PREVIEW_PREFIX}1`;
+const UNDO: Allowance = {
+  outageSeconds: 30,
+  alerts: ["due"],
+  ...(IS_LAST && { failures: "held forms" }),
+};
 const DATABASES = `docker ps -qf 'name=^[a-z0-9-]+_db[.]' |
   xargs -r docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}'`;
 
@@ -55,10 +60,7 @@ rigTest(
       ["old-points", { allowance: {}, run: takePoints }],
       ["upgrade", { allowance: {}, run: IS_LAST ? besideNeighbours(scene, upgrade) : upgrade }],
       ...eventsNamed(["power-cut"]),
-      [
-        "undo-to-old-point",
-        { allowance: { outageSeconds: 30, alerts: ["due"] }, run: returnToOldPoint },
-      ],
+      ["undo-to-old-point", { allowance: UNDO, run: returnToOldPoint }],
     ];
     const folder = newFolder();
     t.log(`Commands and logs: ${folder}`);
