@@ -8,6 +8,7 @@ import {
   changedPaths,
   writeSelection,
 } from "../../../../src/worker/engine/volumes/container-files.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 test("changedPaths: omits deleted files and mount points, with parents that have nothing else", (t) => {
   const kinds = {
@@ -58,15 +59,19 @@ test("writeSelection: only the owner can read the selected entries", async (t) =
   t.false(await writeSelection(exported(), new Set(["/up"]), file));
 });
 
-test("writeSelection: a truncated export or an unwritable file is an error", async (t) => {
+test("writeSelection: a truncated export is an error", async (t) => {
   async function* truncated(): AsyncGenerator<Uint8Array> {
     for await (const chunk of exported()) {
       yield chunk.subarray(0, 1000);
       if (chunk.length > 1000) return;
     }
   }
-  const paths = new Set(["/bin"]);
 
-  await t.throwsAsync(writeSelection(truncated(), paths, fileIn(t)));
-  await t.throwsAsync(writeSelection(exported(), paths, "/dev/full"), { code: "ENOSPC" });
+  await t.throwsAsync(writeSelection(truncated(), new Set(["/bin"]), fileIn(t)));
+});
+
+testNeeding("Linux")("writeSelection: a full disk is an error", async (t) => {
+  await t.throwsAsync(writeSelection(exported(), new Set(["/bin"]), "/dev/full"), {
+    code: "ENOSPC",
+  });
 });
