@@ -142,7 +142,8 @@ rigTest(`https: ${CHANGE_COUNT} route changes under load replace no proxy`, asyn
 
   checkFailures(t, load);
   t.deepEqual(await scene.containers(), proxies);
-  checkTime(t, "the slowest change, until all hosts serve it", Math.max(...timesMs), 2000);
+  // Each change first waits for the previous reload, whose two configurations overlap for 2 s.
+  checkTime(t, "the slowest change, until all hosts serve it", Math.max(...timesMs), 3000);
 });
 
 rigTest("https: a Compose project adds its routes under load, on a new network", async (t) => {
