@@ -4,6 +4,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
+import { RELOAD_OVERLAP_MS } from "../../../src/model/proxy/reload.ts";
 import { CADDY_IMAGES, importCaddy } from "./caddy-image.ts";
 import { connectHttp2, echo, open, openWebSocket, readAtLeast, send, sendHttp2 } from "./client.ts";
 import { describeLoad, lastFailureDuring, underLoad, type LoadResult } from "./load.ts";
@@ -142,8 +143,9 @@ rigTest(`https: ${CHANGE_COUNT} route changes under load replace no proxy`, asyn
 
   checkFailures(t, load);
   t.deepEqual(await scene.containers(), proxies);
-  // Each change first waits for the previous reload, whose two configurations overlap for 2 s.
-  checkTime(t, "the slowest change, until all hosts serve it", Math.max(...timesMs), 3000);
+  // A change waits for the end of the previous reload.
+  const limitMs = RELOAD_OVERLAP_MS + 1000;
+  checkTime(t, "the slowest change, until all hosts serve it", Math.max(...timesMs), limitMs);
 });
 
 rigTest("https: a Compose project adds its routes under load, on a new network", async (t) => {
