@@ -31,9 +31,9 @@ const set = defineCommand({
     "The URLs are stored as a secret, and only if their tests are accepted. '-' reads one from a hidden " +
     "prompt or from stdin. A setting that you omit keeps its value.",
   examples: [
-    ["skein swarm alerts set https://ntfy.example.org/TOPIC", "Post outages to a chat"],
+    ["skein swarm alerts set 'https://ntfy.example.org/TOPIC'", "Post outages to a chat"],
     [
-      "skein swarm alerts set --ping https://monitor.example.org/KEY",
+      "skein swarm alerts set --ping 'https://monitor.example.org/KEY'",
       "Let a monitor notice a dead cluster",
     ],
   ],
