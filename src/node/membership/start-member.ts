@@ -51,7 +51,7 @@ export interface DaemonDeps extends Context {
   readonly onDiskFailure?: (error: Error) => void;
   /** Runs in a leave, once the tasks are gone. */
   readonly releaseVolumes?: (signal: AbortSignal) => Promise<void>;
-  /** See `AgentDeps`. */
+  /** Set if the engine type has changed. Called once all tasks from before that are rejected. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Reason why this machine does not support overlay networks. */
   readonly networkLack?: string | undefined;

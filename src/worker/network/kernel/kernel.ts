@@ -76,7 +76,8 @@ export interface Kernel extends Netfilter {
   unsupportedReason(signal: AbortSignal): Promise<string | undefined>;
   /**
    * Call it before each resync. While the host stays unchanged from one call to the next, its listings
-   * are reused, and another program's first change calls `onChange`. Not every change does.
+   * are reused, and another program's first change calls `onChange`. Later changes are not reported
+   * until the host has again been unchanged between two calls.
    */
   watch(onChange: () => void): Promise<void>;
   links(signal: AbortSignal): Promise<readonly Link[]>;

@@ -107,7 +107,7 @@ export function withFirstPages(
   const pages = { ...trial.pages };
   for (const { name, service, page = "" } of watched.filter((each) => pageWorks(each.page))) {
     if (pages[name] !== "ok") pages[name] = page;
-    // Counts if the release replaces all routes of the site. A new route may well answer 404.
+    // If the release replaces all routes of the site, the new ones must only answer, even with 404.
     if (isSite(service)) pages[renamedKey(service)] = "answer";
   }
   const working = watched.filter(({ name }) => pageWorks(pages[name])).map((each) => each.service);

@@ -40,7 +40,7 @@ export function resumedRelease(
   const sinceMs = timestampMs(last.at);
   // Earlier failed releases were judged when `last` began. If they were harmless, `good` got a new rollback point then.
   if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
-  // Its files have run without a new container, like the code of an early point.
+  // The old containers may have run the files that `last` has sent. An undo covers their writes for `EARLY_MS`.
   if (last.sendsFiles && timestampMs(next.at) - sinceMs <= EARLY_MS) return undefined;
   const changed = last.changed.map((key) => serviceNameOf(name, key));
   // A job also runs again without a change of its own.

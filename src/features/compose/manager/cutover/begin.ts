@@ -122,7 +122,7 @@ function checkAdoptionFields(tx: ReadTx, { nodeId, containers }: ComposeAdoption
     precondition(
       `${displayName(node)} needs ${FEATURES.adoptions.requirement}: run "skein upgrade"`,
     );
-  // They become parts of the engine's routes, and of a path.
+  // The node puts IDs and names into the engine's URLs, and into the name of a file.
   if (!containers.every(({ id, name }) => CONTAINER_NAME.test(id) && CONTAINER_NAME.test(name)))
     invalid("Adoption.Containers: give each the ID and the name of a container");
 }
