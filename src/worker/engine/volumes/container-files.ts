@@ -4,7 +4,7 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { dirname, join, posix } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { finished, pipeline } from "node:stream/promises";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { AdoptedContainer } from "../../../model/generated/types.ts";
 import { ensurePrivateDirectory, exists, syncDirectory } from "../../../system/real/files.ts";
@@ -131,7 +131,9 @@ export async function writeSelection(
   try {
     await Promise.all([pipeline(archive, entries), copy(), pipeline(selection, output)]);
   } finally {
-    for (const each of [entries, selection]) each.destroy();
+    for (const each of [entries, selection, output]) each.destroy();
+    // An open that is still under way would create the file after the caller has removed it.
+    await finished(output).catch(() => undefined);
   }
   return hasFiles;
 }

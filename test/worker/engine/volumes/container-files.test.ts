@@ -70,6 +70,18 @@ test("writeSelection: a truncated export is an error", async (t) => {
   await t.throwsAsync(writeSelection(truncated(), new Set(["/bin"]), fileIn(t)));
 });
 
+test("writeSelection: after an error, no file appears once its caller has removed it", async (t) => {
+  const broken: AsyncIterable<Uint8Array> = {
+    [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error("cut off")) }),
+  };
+
+  for (let attempt = 0; attempt < 20; attempt++) {
+    const file = fileIn(t);
+    await t.throwsAsync(writeSelection(broken, new Set(["/bin"]), file), { message: "cut off" });
+    t.notThrows(() => rmSync(file));
+  }
+});
+
 testNeeding("Linux")("writeSelection: a full disk is an error", async (t) => {
   await t.throwsAsync(writeSelection(exported(), new Set(["/bin"]), "/dev/full"), {
     code: "ENOSPC",
