@@ -21,6 +21,8 @@ export class Agents {
   exitState: (task: Task) => TaskState | undefined = () => undefined;
   /** Return true to reject a task during preparation, as for a missing image. */
   shouldReject: (task: Task) => boolean = () => false;
+  /** The error that a rejected task reports. */
+  rejection = "";
   /** Number of running tasks after each commit. */
   readonly history: { readonly atMs: number; readonly running: number }[] = [];
 
@@ -74,6 +76,7 @@ export class Agents {
         ...task.status,
         state,
         message,
+        err: state === TaskState.REJECTED && this.rejection ? this.rejection : task.status.err,
         timestamp: at,
         appliedAt: at,
       });

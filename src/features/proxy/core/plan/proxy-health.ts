@@ -17,6 +17,7 @@ import {
 import { displayName } from "../../../../model/node/node-name.ts";
 import { PROXY_NAME, findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../../../model/proxy/settings.ts";
+import { waitReason } from "../../../../model/status/reasons.ts";
 import { wasInterrupted } from "../../../../model/status/stored-texts.ts";
 import { constraintsOf } from "../../../../model/task/requirements.ts";
 import { isCurrent, retryAtMs, servingTasks } from "./proxy-state.ts";
@@ -86,19 +87,19 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
       isUrgent: serving.length === 0,
     });
   }
-  const tasks = tx.tasks
-    .ofService(proxy.id)
-    .filter(
-      (task) => isCurrent(task, proxy) && !ready.has(task.nodeId) && !wasInterrupted(task.status),
-    );
-  const failure = lagging.length > 0 ? lastFailure(tasks) : undefined;
+  const failing = Map.groupBy(
+    tx.tasks.ofService(proxy.id).filter((task) => isCurrent(task, proxy) && isOwnFault(task)),
+    ({ nodeId }) => nodeId,
+  );
+  const stuck = lagging.filter(({ id }) => failing.has(id));
+  const failure = lastFailure(stuck.flatMap(({ id }) => failing.get(id) ?? []));
   if (failure) {
     const effect =
       serving.length === 0
         ? "No route is served."
         : "Such a node keeps its earlier routes, or forwards to another node's proxy.";
     return failed({
-      title: `The proxy does not start on ${listNames(lagging.map(displayName).sort())}`,
+      title: `The proxy does not start on ${listNames(stuck.map(displayName).sort())}`,
       detail: failure.error + effect,
       ...(imageRemedy(tx, proxy) ?? failure.remedy),
       isUrgent: serving.length === 0,
@@ -130,10 +131,17 @@ interface Failure {
   readonly remedy: Pick<ProxyProblem, "advice" | "command">;
 }
 
+function hasProblem(task: Task): boolean {
+  return task.status.err !== "" && (isWanted(task) || stateOf(task) >= TaskState.FAILED);
+}
+
+/** A task that waits for its node to connect, or that its node interrupted, says nothing about the proxy. */
+function isOwnFault(task: Task): boolean {
+  return hasProblem(task) && !wasInterrupted(task.status) && waitReason(task.status) !== "no_node";
+}
+
 /** Describes the newest task that has failed or cannot be placed. */
 function lastFailure(tasks: readonly Task[]): Failure | undefined {
-  const hasProblem = (task: Task): boolean =>
-    task.status.err !== "" && (isWanted(task) || stateOf(task) >= TaskState.FAILED);
   const task = newestOf(tasks.filter(hasProblem));
   if (!task) return undefined;
   const hasStarted = stateOf(task) >= TaskState.STARTING && stateOf(task) !== TaskState.REJECTED;
