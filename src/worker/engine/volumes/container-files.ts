@@ -132,7 +132,7 @@ export async function writeSelection(
     await Promise.all([pipeline(archive, entries), copy(), pipeline(selection, output)]);
   } finally {
     for (const each of [entries, selection, output]) each.destroy();
-    // An open that is still under way would create the file after the caller has removed it.
+    // The stream creates the file asynchronously. Wait until it is closed, so the caller can delete the file.
     await finished(output).catch(() => undefined);
   }
   return hasFiles;

@@ -135,7 +135,7 @@ function hasProblem(task: Task): boolean {
   return task.status.err !== "" && (isWanted(task) || stateOf(task) >= TaskState.FAILED);
 }
 
-/** A task that waits for its node to connect, or that its node interrupted, says nothing about the proxy. */
+/** Excludes errors caused by the node: it is not connected yet, or it interrupted the task. */
 function isOwnFault(task: Task): boolean {
   return hasProblem(task) && !wasInterrupted(task.status) && waitReason(task.status) !== "no_node";
 }
