@@ -70,7 +70,7 @@ test("writeSelection: a truncated export is an error", async (t) => {
   await t.throwsAsync(writeSelection(truncated(), new Set(["/bin"]), fileIn(t)));
 });
 
-test("writeSelection: after an error, no file appears once its caller has removed it", async (t) => {
+test("writeSelection: after an error, the caller can delete the file at once", async (t) => {
   const broken: AsyncIterable<Uint8Array> = {
     [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error("cut off")) }),
   };
