@@ -10,8 +10,9 @@ import {
 } from "../../model/generated/types.ts";
 import { hasSameSettings } from "../../model/labels/schema/effects.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
-import type { ClusterView } from "./explain/cluster-view.ts";
-import { hasSpecVersion, stateOf } from "./task-order.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { tasksInSlotOf, type ClusterView } from "./explain/cluster-view.ts";
+import { byAge, hasSpecVersion, reachedAtMs, stateOf } from "./task-order.ts";
 
 /**
  * True if an update must replace the task. Two spec changes are ignored: new constraints that the
@@ -44,11 +45,25 @@ export function dependsOnNode({ spec, specVersion }: Service, task: Task): boole
 
 /**
  * The `upToDate` task filter, which clients use to wait for an update. Stricter than `!isDirty`:
- * the service and both specs must exist, and a missing spec version never matches.
+ * the service and both specs must exist, and a missing spec version never matches. When a service
+ * returns to an earlier spec, that spec's ended tasks are left out: they are not this update's result.
  */
 export function isUpToDate(view: ClusterView, task: Task): boolean {
   const service = view.services.get(task.serviceId);
-  if (!service) return false;
+  if (!service || !hasSpecOf(view, service, task)) return false;
+  if (!isTerminal(stateOf(task))) return true;
+  return !tasksInSlotOf(view, task).some(
+    (other) => hasReplaced(other, task) && !hasSpecOf(view, service, other),
+  );
+}
+
+/** A newer task that ended first has replaced nothing, as after a failed start-first update. */
+function hasReplaced(other: Task, ended: Task): boolean {
+  const hasEndedFirst = isTerminal(stateOf(other)) && reachedAtMs(other) < reachedAtMs(ended);
+  return byAge(other, ended) > 0 && !hasEndedFirst;
+}
+
+function hasSpecOf(view: ClusterView, service: Service, task: Task): boolean {
   const version = task.specVersion?.index;
   if (version !== undefined && version === service.specVersion?.index) return true;
   return !specDiffers(service, task, view.nodes.get(task.nodeId));

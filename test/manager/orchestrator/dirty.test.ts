@@ -11,9 +11,9 @@ import {
   makeVersion,
   type TaskSpec,
 } from "../../../src/model/generated/types.ts";
-import { isDirty } from "../../../src/manager/orchestrator/dirty.ts";
+import { isDirty, isUpToDate } from "../../../src/manager/orchestrator/dirty.ts";
 import { node } from "../../support/build.ts";
-import { service, task } from "./tasks.ts";
+import { service, task, viewOf } from "./tasks.ts";
 
 const app = (image: string, more: Partial<TaskSpec> = {}): TaskSpec =>
   makeTaskSpec({ container: makeContainerSpec({ image }), ...more });
@@ -64,3 +64,21 @@ test("isDirty: ignores new registry credentials once the image is pulled", (t) =
   t.false(isDirty(wanted, old(TaskState.RUNNING), node("n1")));
   t.true(isDirty(wanted, old(TaskState.PENDING), node("n1")));
 });
+
+const { FAILED, RUNNING, SHUTDOWN } = TaskState;
+for (const [title, fields, expected] of [
+  ["is left out once another spec has replaced it", { createdS: 30 }, false],
+  ["is left out if it was replaced before its node reported the end", { createdS: 15 }, false],
+  ["is left out after its replacement has ended", { state: FAILED, reachedS: 40 }, false],
+  ["counts if its own spec has replaced it", { spec: app("a:1") }, true],
+  ["counts if the other spec came before it", { createdS: 0, state: SHUTDOWN, reachedS: 25 }, true],
+  ["counts if it has outlived a failed update", { createdS: 15, state: FAILED }, true],
+  ["counts if the other spec has another slot", { slot: 2 }, true],
+] as const) {
+  test(`isUpToDate: an ended task ${title}`, (t) => {
+    const ended = task("ended", { spec: app("a:1"), state: FAILED, createdS: 10, reachedS: 20 });
+    const other = task("other", { spec: app("a:2"), state: RUNNING, createdS: 30, ...fields });
+
+    t.is(isUpToDate(viewOf(updated(app("a:1")), [ended, other]), ended), expected);
+  });
+}
