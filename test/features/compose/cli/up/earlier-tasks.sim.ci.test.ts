@@ -2,6 +2,7 @@
 
 import test from "ava";
 import { IMAGES, SharedCluster, plain } from "../../../../manager/access/shared-cluster.ts";
+import { watchStarts } from "../../../../scripted-runs/standby/projects.ts";
 import { fateByCommand } from "../../../../simulator/fate.ts";
 
 /** A dependent that does not wait for such a service starts before it. */
@@ -12,14 +13,6 @@ const SLOW_RESTART = {
 };
 
 const version = (value: string): object => ({ environment: { VERSION: value } });
-
-/** Lists the service of each container that starts from now on. */
-function watchStarts({ cluster }: SharedCluster): readonly string[] {
-  const names: string[] = [];
-  for (const { engine } of cluster.machines)
-    engine.onStart = (task) => void names.push(task.serviceAnnotations.name);
-  return names;
-}
 
 function failNextStart({ cluster }: SharedCluster): void {
   let failingId: string | undefined;
@@ -44,7 +37,7 @@ for (const command of ["up", "rollback"]) {
     await shop.must("admin", "up");
     write("new");
     await shop.must("admin", "up");
-    const starts = watchStarts(shop);
+    const starts = watchStarts(shop.scene);
 
     write("old");
     await shop.must("admin", command);
